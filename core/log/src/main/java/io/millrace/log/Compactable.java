@@ -246,7 +246,7 @@ public final class Compactable {
     if (!log.config().syncsBeforeAck() || indexOf(old, List.of()) < 0) {
       return RemovalListener.NONE;
     }
-    removal.listener().beforeRewrite(old.getLast().limitOffset());
+    removal.listener().announceRewrite(old.getLast().limitOffset());
     return removal.listener();
   }
 

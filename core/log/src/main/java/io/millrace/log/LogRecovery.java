@@ -75,6 +75,7 @@ final class LogRecovery {
     Set<String> names = new LinkedHashSet<>(isNew ? List.of() : cleanup.run());
     interrupted = cleanup.foundAny();
     log.folder.readFreshness(names);
+    log.notesAtLoad = List.copyOf(names.stream().filter(LogFiles::isNote).toList());
     if (stored.lastStop() != LastStop.CLEAN) {
       log.folder.requireConfirmation();
     }

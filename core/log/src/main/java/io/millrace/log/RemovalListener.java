@@ -19,7 +19,10 @@ public interface RemovalListener {
   /// The segments below the offset leave the disk. May be repeated.
   default void beforeDeletion(long endOffset) throws IOException {}
 
-  /// Segments below the offset are replaced by compacted ones. May be repeated.
+  /// Lets [#sync] cover a [#beforeRewrite] that may follow.
+  default void announceRewrite(long endOffset) throws IOException {}
+
+  /// Segments below the offset are replaced by compacted ones.
   default void beforeRewrite(long endOffset) throws IOException {}
 
   /// A follower appends batches from which its leader's compaction has removed this many records.

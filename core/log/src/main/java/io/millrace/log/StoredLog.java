@@ -49,6 +49,10 @@ final class StoredLog {
   final ProducerTable producers = new ProducerTable();
   final SnapshotFiles snapshots;
   final LogUsage usage = new LogUsage();
+
+  /// The [LogFiles#noteName] files that recovery has found.
+  List<String> notesAtLoad = List.of();
+
   private LeaderEpochs epochs = new LeaderEpochs();
   private LogConfig config;
   private long bytesSinceSnapshot;

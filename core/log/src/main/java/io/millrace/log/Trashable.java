@@ -6,6 +6,7 @@ import io.millrace.log.format.LogFiles;
 import io.millrace.log.segment.Segment;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /// A log as the trash sees it: segment boundaries, ages and hard links. Nothing here adds or
 /// removes a record. Used under the log's guard.
@@ -38,6 +39,11 @@ public final class Trashable {
   /// See [Compactable#compactedBelow].
   public long compactedBelow() {
     return owner.compactable().compactedBelow();
+  }
+
+  /// The names of the [LogFiles#noteName] files that the folder had when the log was opened.
+  public List<String> notesAtLoad() {
+    return log.notesAtLoad;
   }
 
   /// Rolls the active segment, so that a link to it has complete indexes.

@@ -130,7 +130,11 @@ public final class Trash implements DirectoryTrash {
   @Override
   public @Nullable Saved saveTail(OwnedLog source, long offset, TruncationReason reason)
       throws IOException {
-    return LogTrash.saveTail(source, offset, reason);
+    LogTrash log = LogTrash.of(source.hosted().trashable());
+    TrashCause cause = TrashCause.of(reason);
+    return cause.isPinned() || log.isEnabled()
+        ? log.tails().save(source, offset, cause)
+        : Saved.TRASH_DISABLED;
   }
 
   @Override

@@ -57,6 +57,11 @@ public final class TrashItem {
     return folder;
   }
 
+  @Override
+  public String toString() {
+    return name();
+  }
+
   /// Unique in the cluster.
   public String name() {
     return String.valueOf(folder.getFileName());

@@ -7,10 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.hosted.LogDirectory;
-import io.millrace.runtime.Disk;
+import io.millrace.virtual.VirtualDisk;
 import io.millrace.virtual.VirtualWorld;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ final class TrashItemTest {
   private static final Path FOLDER = Path.of("/item");
   private static final TrashNote TRIM = note(TrashCause.TRIM);
 
-  private final Disk disk = VirtualWorld.builder(1).build().node("node").disk();
+  private final VirtualDisk disk = VirtualWorld.builder(1).build().node("node").disk();
 
   @Test
   void anInvalidUpdateIsNotStored() throws IOException {
@@ -62,6 +63,23 @@ final class TrashItemTest {
     assertThat(disk.list(FOLDER))
         .containsExactly(
             LogFiles.name(18, LogFiles.LOG), LogFiles.name(30, LogFiles.LOG), TrashNote.FILE);
+  }
+
+  @Test
+  void aSyncDoesNotRelyOnOneThatHasNotEnded() throws IOException {
+    TrashItem item = item(TRIM);
+    item.update(note -> note);
+    List<Integer> durableBytes = new ArrayList<>();
+    Path note = FOLDER.resolve(TrashNote.FILE);
+    disk.witness((_, _, _) -> {
+      disk.witness((_, _, _) -> {});
+      assertThatNoException().isThrownBy(item::sync);
+      durableBytes.add(disk.safeBytes(note));
+    });
+
+    item.sync();
+
+    assertThat(durableBytes).containsExactly(disk.peek(note).length);
   }
 
   private void assertViolates(int invariant, TrashNote before, TrashNote after) throws IOException {

@@ -274,26 +274,33 @@ record RestoreHandler(
           restore
               .review()
               .requireAccepted(unusable.isEmpty() ? plan.review().requiredConsent() : List.of());
-          var run = new RestoreRun(broker, calls, survey, restore, plan);
-          return run.run(shares)
-              .exceptionallyCompose(failure -> {
-                if (unusable.containsAll(run.failedBrokers())) {
-                  return CompletableFuture.failedFuture(failure);
-                }
-                List<Integer> all =
-                    Stream.concat(failures.stream(), run.failedBrokers().stream()).toList();
-                return find(
-                        context,
-                        plan.entry().id(),
-                        null,
-                        (next, entry) -> restoreTopic(context, next, entry, plan, all))
-                    .exceptionallyCompose(later ->
-                        CompletableFuture.failedFuture(
-                            ErrorResponses.unwrap(later) instanceof PolicyViolationException
-                                ? failure
-                                : later));
-              });
-        });
+          return new RestoreRun(broker, calls, shares, survey, restore, plan).run();
+        })
+        .thenCompose(outcome ->
+            switch (outcome) {
+              case RestoreRun.Restored _ -> CompletableFuture.completedFuture(null);
+              case RestoreRun.Failed failed when unusable.containsAll(failed.brokers()) ->
+                  CompletableFuture.failedFuture(failed.cause());
+              case RestoreRun.Failed failed -> retry(context, plan, failures, failed);
+            });
+  }
+
+  private CompletableFuture<Void> retry(
+      OperationContext context,
+      RestorePlan plan,
+      List<Integer> failures,
+      RestoreRun.Failed failed) {
+    List<Integer> all = Stream.concat(failures.stream(), failed.brokers().stream()).toList();
+    return find(
+            context,
+            plan.entry().id(),
+            null,
+            (survey, found) -> restoreTopic(context, survey, found, plan, all))
+        .exceptionallyCompose(later ->
+            CompletableFuture.failedFuture(
+                ErrorResponses.unwrap(later) instanceof PolicyViolationException
+                    ? failed.cause()
+                    : later));
   }
 
   /// One broker applies all changes, so a local set is enough.

@@ -10,18 +10,13 @@ import io.millrace.spi.BrokerContext;
 import io.millrace.spi.management.KafkaResponses;
 import io.millrace.spi.management.OperationDispatcher;
 import io.millrace.trash.RemoteTrash;
-import io.millrace.trash.TopicPolicy;
 import io.millrace.trash.Trash;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -36,26 +31,58 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaA
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.image.TopicImage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Executes one [TopicRestore].
+/// Executes one [TopicRestore]. Each state names the step that runs next.
 ///
 /// ```
-///  stage logs --> remote segments --> group offsets --> create the topic --> add replicas
-///    --> share start offsets --> discard
+///  VALIDATE --> STAGE --> CopyRemote --> VERIFY --> WRITE_OFFSETS --> CREATE
+///  CREATE --> ADD_REPLICAS --> AWAIT_ADOPTION --> START_SHARES --> DISCARD_SOURCE --> Restored
+///
+///  STAGE to WRITE_OFFSETS --a failure-------------------> Abandon --delete staged logs--> Failed
+///  CREATE                 --another topic has the name--> Abandon
+///  any state              --any other failure-----------> Failed
 /// ```
 ///
-/// Clients see nothing before the topic is created, and the entry stays until the brokers have
-/// opened the new logs.
+/// 1. Clients see nothing before CREATE.
+/// 2. Staged logs are deleted only if the topic certainly was not created. Otherwise they expire.
+/// 3. Only DISCARD_SOURCE changes the entry, after the brokers have opened the new logs.
 final class RestoreRun {
-  private static final long POLL_NANOS = 50_000_000;
-  private static final int MAX_ADOPTION_POLLS = 1_200;
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreRun.class);
+
+  private sealed interface State {}
+
+  private enum Step implements State {
+    VALIDATE,
+    STAGE,
+    VERIFY,
+    WRITE_OFFSETS,
+    CREATE,
+    ADD_REPLICAS,
+    AWAIT_ADOPTION,
+    START_SHARES,
+    DISCARD_SOURCE
+  }
+
+  /// @param localStarts see [StagedLogs.Complete]
+  private record CopyRemote(Map<Integer, Long> localStarts) implements State {}
+
+  private record Abandon(Failed failure) implements State {}
+
+  sealed interface Outcome extends State {}
+
+  record Restored() implements Outcome {}
+
+  /// @param brokers those that could not stage their copies. If there are any, no topic was created
+  record Failed(Set<Integer> brokers, Throwable cause) implements Outcome {}
 
   private final BrokerContext broker;
   private final TrashCalls calls;
+  private final ShareStartRestore shares;
   private final Survey survey;
   private final TopicRestore restore;
   private final TrashOperations.RestorePlan plan;
-  private final Uuid attempt;
   private final Uuid topicId;
 
   /// By partition.
@@ -63,188 +90,121 @@ final class RestoreRun {
 
   private final int initialReplicas;
 
-  private final Map<Integer, Long> localStarts = new ConcurrentSkipListMap<>();
-  private final Set<Integer> failedBrokers = new ConcurrentSkipListSet<>();
+  private final StagedLogs staged;
 
   RestoreRun(
       BrokerContext broker,
       TrashCalls calls,
+      ShareStartRestore shares,
       Survey survey,
       TopicRestore restore,
       TrashOperations.RestorePlan plan) {
     this.broker = broker;
     this.calls = calls;
+    this.shares = shares;
     this.survey = survey;
     this.restore = restore;
     this.plan = plan;
     UUID random = broker.world().entropy().uuid();
     // Without the sign bit, its text cannot begin with a dash.
-    this.attempt =
+    Uuid attempt =
         new Uuid(
             random.getMostSignificantBits() & Long.MAX_VALUE, random.getLeastSignificantBits());
     this.topicId = restore.keepsId() ? Uuid.fromString(restore.source().topicId()) : attempt;
     RestorePlacement placement = restore.placement(broker.quorum().image().cluster());
     this.replicas = placement.replicas();
     this.initialReplicas = placement.initialReplicas();
+    this.staged =
+        new StagedLogs(
+            calls,
+            broker.dutyLoop(),
+            survey.reports().brokers().keySet(),
+            restore,
+            replicas,
+            attempt,
+            topicId);
   }
 
-  CompletableFuture<Void> run(ShareStartRestore shares) {
-    return createTopic(true)
-        .thenCompose(_ -> prepare().exceptionallyCompose(this::abandon))
-        .thenCompose(_ ->
-            createTopic(false)
-                .exceptionallyCompose(failure ->
-                    ErrorResponses.unwrap(failure) instanceof TopicExistsException
-                            && !restore.keepsId()
-                        ? confirmTaken(failure)
-                        : CompletableFuture.failedFuture(failure)))
-        .thenCompose(_ -> addReplicas())
-        .thenCompose(_ -> awaitAdoption())
-        .thenCompose(_ -> shares.restore(offsets()))
-        .thenCompose(_ -> discardSource());
+  CompletableFuture<Outcome> run() {
+    return runFrom(Step.VALIDATE);
   }
 
-  /// The brokers that could not stage their copies. If there are any, no topic was created.
-  Set<Integer> failedBrokers() {
-    return failedBrokers;
+  private CompletableFuture<Outcome> runFrom(State state) {
+    LOG.debug("Restore of {} as {}: {}", restore.source().entry().id(), restore.target(), state);
+    return state instanceof Outcome outcome
+        ? CompletableFuture.completedFuture(outcome)
+        : CompletableFuture.completedFuture(state)
+            .thenCompose(this::execute)
+            .exceptionally(failure -> afterFailure(state, failure))
+            .thenCompose(this::runFrom);
+  }
+
+  /// @return the next state
+  private CompletableFuture<State> execute(State state) {
+    return switch (state) {
+      case Step.VALIDATE -> then(createTopic(true), Step.STAGE);
+      case Step.STAGE -> staged.stage().thenApply(RestoreRun::afterStaging);
+      case CopyRemote(var localStarts) -> then(copyRemote(localStarts), Step.VERIFY);
+      case Step.VERIFY ->
+          then(staged.requirePresent().thenCompose(_ -> createTopic(true)), Step.WRITE_OFFSETS);
+      case Step.WRITE_OFFSETS ->
+          then(
+              calls.write(offsets().stream().filter(it -> !it.share()).toList(), false),
+              Step.CREATE);
+      case Step.CREATE -> then(createTopic(false), Step.ADD_REPLICAS);
+      case Step.ADD_REPLICAS -> then(addReplicas(), Step.AWAIT_ADOPTION);
+      case Step.AWAIT_ADOPTION -> then(staged.awaitAdoption(), Step.START_SHARES);
+      case Step.START_SHARES -> then(shares.restore(offsets()), Step.DISCARD_SOURCE);
+      case Step.DISCARD_SOURCE -> then(discardSource(), new Restored());
+      case Abandon(Failed failure) -> then(discardStaged(), failure);
+      case Outcome _ -> CompletableFuture.completedFuture(state);
+    };
+  }
+
+  private static CompletableFuture<State> then(CompletableFuture<?> step, State next) {
+    return step.thenApply(_ -> next);
+  }
+
+  private static State afterStaging(StagedLogs.Result result) {
+    return switch (result) {
+      case StagedLogs.Complete(var localStarts) -> new CopyRemote(localStarts);
+      case StagedLogs.Failed(var brokers, var cause) -> new Abandon(new Failed(brokers, cause));
+    };
+  }
+
+  private State afterFailure(State state, Throwable cause) {
+    var failed = new Failed(Set.of(), cause);
+    return switch (state) {
+      case Step.STAGE, Step.VERIFY, Step.WRITE_OFFSETS -> new Abandon(failed);
+      case CopyRemote _ -> new Abandon(failed);
+      case Step.CREATE -> isNameTaken(cause) ? new Abandon(failed) : failed;
+      case Step.VALIDATE,
+          Step.ADD_REPLICAS,
+          Step.AWAIT_ADOPTION,
+          Step.START_SHARES,
+          Step.DISCARD_SOURCE ->
+          failed;
+      case Abandon(Failed first) -> first;
+      case Outcome _ -> state;
+    };
   }
 
   /// A forwarded request may have been repeated, so only another topic id proves that a client took
   /// the name.
-  private CompletableFuture<Void> confirmTaken(Throwable failure) {
-    return broker.quorum().image().topics().getTopic(restore.target()) instanceof TopicImage other
-            && !other.id().equals(topicId)
-        ? abandon(failure)
-        : CompletableFuture.failedFuture(failure);
+  private boolean isNameTaken(Throwable failure) {
+    return ErrorResponses.unwrap(failure) instanceof TopicExistsException
+        && !restore.keepsId()
+        && broker.quorum().image().topics().getTopic(restore.target()) instanceof TopicImage other
+        && !other.id().equals(topicId);
   }
 
-  private CompletableFuture<Void> prepare() {
-    return TrashCalls.all(survey.reports().brokers().keySet().stream().map(this::stage))
-        .thenCompose(_ -> restoreRemote())
-        .thenCompose(_ -> requireStaged())
-        .thenCompose(_ -> createTopic(true))
-        .thenCompose(
-            _ -> calls.write(offsets().stream().filter(it -> !it.share()).toList(), false));
+  private CompletableFuture<Void> discardStaged() {
+    return calls.discard(
+        survey,
+        _ -> new LocalTrash.Discard(List.of(), List.of(), List.of(), List.of(topicId.toString())));
   }
 
-  private CompletableFuture<Void> stage(int id) {
-    CompletableFuture<LocalTrash.Progress> result = new CompletableFuture<>();
-    poll(
-        id,
-        stageRequest(id),
-        progress -> progress.localStarts() != null,
-        Integer.MAX_VALUE,
-        result);
-    return result
-        .thenAccept(progress ->
-            Objects.requireNonNull(progress.localStarts())
-                .forEach((index, start) -> onStaged(id, index, start)))
-        .whenComplete((_, failure) -> {
-          if (failure != null) {
-            failedBrokers.add(id);
-          }
-        });
-  }
-
-  private void onStaged(int id, int index, long localStart) {
-    PartitionSource partition = restore.partitions().get(index);
-    if (localStart > partition.start() && !mayBeRemote(partition)) {
-      throw new KafkaStorageException(
-          "Broker " + id + " lacks the first segments of partition " + index + ".");
-    }
-    localStarts.merge(index, localStart, Math::max);
-  }
-
-  /// A topic whose settings are unknown may have been tiered.
-  private static boolean mayBeRemote(PartitionSource partition) {
-    TopicPolicy.Definition topic = partition.copies().getFirst().topic();
-    return topic.isTiered() || topic.partitions() == 0;
-  }
-
-  private CompletableFuture<Void> abandon(Throwable failure) {
-    return calls
-        .discard(
-            survey,
-            _ ->
-                new LocalTrash.Discard(
-                    List.of(), List.of(), List.of(), List.of(topicId.toString())))
-        .exceptionally(_ -> null)
-        .thenCompose(_ -> CompletableFuture.failedFuture(failure));
-  }
-
-  private List<Integer> initial(int partition) {
-    return replicas.get(partition).subList(0, initialReplicas);
-  }
-
-  private CompletableFuture<Void> awaitAdoption() {
-    return TrashCalls.all(
-        survey.reports().brokers().keySet().stream()
-            .map(id -> {
-              CompletableFuture<LocalTrash.Progress> result = new CompletableFuture<>();
-              poll(
-                  id,
-                  stageRequest(id),
-                  progress -> !progress.waiting(),
-                  MAX_ADOPTION_POLLS,
-                  result);
-              return result;
-            }));
-  }
-
-  /// Replicas that are added later adopt their copies too.
-  private LocalTrash.Stage stageRequest(int id) {
-    List<LocalTrash.StagedLog> logs =
-        restore.partitions().stream()
-            .filter(it -> replicas.get(it.index()).contains(id))
-            .flatMap(it ->
-                it.copies().stream()
-                    .filter(copy -> copy.broker() == id)
-                    .map(copy ->
-                        new LocalTrash.StagedLog(
-                            copy.item(),
-                            copy.partition(),
-                            it.start(),
-                            it.end(),
-                            restore.commits().get(it.index()))))
-            .toList();
-    return new LocalTrash.Stage(
-        attempt.toString(),
-        restore.source().topicId(),
-        restore.target(),
-        topicId.toString(),
-        restore.lastEpoch() + 1,
-        logs);
-  }
-
-  private void poll(
-      int id,
-      LocalTrash.Stage request,
-      Predicate<LocalTrash.Progress> done,
-      int polls,
-      CompletableFuture<LocalTrash.Progress> result) {
-    var _ =
-        calls
-            .stage(id, request)
-            .whenComplete((progress, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-              } else if (done.test(progress)) {
-                result.complete(progress);
-              } else if (polls == 0) {
-                result.completeExceptionally(
-                    new KafkaStorageException(
-                        "Broker "
-                            + id
-                            + " has not opened the restored logs. See millrace health."));
-              } else {
-                broker
-                    .dutyLoop()
-                    .schedule(POLL_NANOS, () -> poll(id, request, done, polls - 1, result));
-              }
-            });
-  }
-
-  private CompletableFuture<Void> restoreRemote() {
+  private CompletableFuture<Void> copyRemote(Map<Integer, Long> localStarts) {
     RemoteTrash store = Trash.of(broker.partitions().directories()).remote();
     CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
     for (PartitionSource partition : restore.partitions()) {
@@ -306,7 +266,7 @@ final class RestoreRun {
           .add(
               new CreatableReplicaAssignment()
                   .setPartitionIndex(index)
-                  .setBrokerIds(initial(index)));
+                  .setBrokerIds(replicas.get(index).subList(0, initialReplicas)));
     }
     plan.settings()
         .forEach((key, value) ->
@@ -388,21 +348,5 @@ final class RestoreRun {
                 unused ? List.of(source.topicId()) : List.of(),
                 List.of(),
                 List.of()));
-  }
-
-  /// A broker may have lost its staged logs during a long copy. It would then lead with empty ones.
-  private CompletableFuture<Void> requireStaged() {
-    return TrashCalls.all(
-        survey.reports().brokers().keySet().stream()
-            .filter(id -> !stageRequest(id).logs().isEmpty())
-            .map(id ->
-                calls
-                    .stage(id, stageRequest(id))
-                    .thenAccept(progress -> {
-                      if (progress.localStarts() == null || !progress.waiting()) {
-                        throw new KafkaStorageException(
-                            "Broker " + id + " has restarted or lost a disk. Repeat the restore.");
-                      }
-                    })));
   }
 }

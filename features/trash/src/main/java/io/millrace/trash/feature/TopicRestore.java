@@ -86,7 +86,8 @@ record TopicRestore(
         found.part() == Part.WHOLE
             && found.topic().isTiered()
             && target.equals(found.entry().name())
-            && !LinkedTopic.TABLE.contains(image, target);
+            && !LinkedTopic.TABLE.contains(image, target)
+            && mayShareObjects(partitions);
     List<Long> producers =
         found.part() == Part.WHOLE ? committedProducers(survey, found, image) : List.of();
     // In an incomplete copy, the open transaction of a producer may be an earlier one.
@@ -111,6 +112,13 @@ record TopicRestore(
             || !review.requiredConsent().isEmpty()
             || hasSeveralDeletions(found),
         review);
+  }
+
+  /// The leader of an incomplete log would replace the entry's later remote segments. Without any
+  /// local copy, however, only the former id leads to a partition's remote segments.
+  private static boolean mayShareObjects(List<PartitionSource> partitions) {
+    return partitions.stream().allMatch(PartitionSource::complete)
+        || partitions.stream().anyMatch(it -> it.copies().isEmpty());
   }
 
   /// A topic that has returned with its id can be deleted again. The entry then has the logs of

@@ -57,6 +57,18 @@ public enum CoverageMark {
   MOVED_REPLICA_DIVERGES("io.millrace.trash.feature.MovedReplicaChecks", "isRestUncommitted"),
   /// A start finds a copy between directories, but not its original.
   COPY_OUTLIVES_ORIGINAL("io.millrace.directories.DirectoryLoad", "matchCopy", "markStray"),
+  /// A full disk evicts an item from the trash.
+  TRASH_ITEM_IS_EVICTED("io.millrace.trash.Trash", "evict"),
+  /// After a restart, a log continues an item of the trash.
+  TRASH_ITEM_IS_RELOADED("io.millrace.trash.HeadItem", "open", "load"),
+  /// A truncation reaches records that an open item of the trash needs.
+  TRUNCATION_CLOSES_TRASH_ITEM("io.millrace.trash.HeadItem", "beforeTruncation", "close"),
+  /// A follower fetches records whose originals are only in its leader's trash.
+  TRASH_COPY_SKIPS_OFFSETS("io.millrace.trash.HeadItem", "onOffsetsSkipped"),
+  /// A broker fails to stage its copies, and the restore is decided again.
+  RESTORE_IS_DECIDED_AGAIN("io.millrace.trash.feature.RestoreHandler", "retry"),
+  /// A file that has other names is copied before a write.
+  SHARED_FILE_IS_COPIED("io.millrace.runtime.FileCopies", "unshare", "replace"),
   /// A fetch session makes room for another.
   FETCH_SESSION_IS_EVICTED("io.millrace.replication.session.FetchSessions", "evict", "remove"),
   /// A batch comes again that is stored already, and gets the first answer.

@@ -47,7 +47,7 @@ final class SceneMutants {
         of(
             "a corrupt follower truncates without a save",
             "TrashScenes.aCorruptFollowerSavesItsLaterRecords",
-            in("trash.LogTrash", "saveTail").takes("isEnabled", false)),
+            in("trash.Trash", "saveTail").takes("isEnabled", false)),
         of(
             "a saved tail blocks a truncation on a full disk",
             "TrashScenes.aCorruptFollowerRejoinsWithoutSpaceForItsRecords",
@@ -55,12 +55,16 @@ final class SceneMutants {
         of(
                 "trimmed segments are deleted before the trash has linked them",
                 "TrashScenes.trimmedTransactionsKeepTheirOutcome",
-                in("trash.LogTrash", "keepIfNeeded").isEmpty())
+                in("trash.HeadItem", "keepIfNeeded").isEmpty())
             .caught(1, Set.of("Scene: io.millrace.runtime.Invariant$Violation: trash invariant 7")),
         of(
             "a trash copy that follows an eviction counts as complete",
             "TrashScenes.aCopyThatFollowsAnEvictionIsNoSource",
-            in("trash.LogTrash", "onOriginalsLost").isEmpty()),
+            in("trash.HeadItem", "lackingOffsets").returns(0L)),
+        of(
+            "a restart forgets the gaps of an evicted trash copy",
+            "TrashScenes.aRestartRemembersTheGapsOfAnEvictedCopy",
+            in("trash.GapMarker", "load").isEmpty()),
         of(
             "a transaction commits without a topic that is in the trash",
             "TrashTransactionScenes.aCommitBeforeTheRestoreIsAborted",

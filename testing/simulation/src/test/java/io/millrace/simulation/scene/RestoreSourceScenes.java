@@ -83,12 +83,31 @@ public final class RestoreSourceScenes {
   public static void aShortenedActiveSegmentNeedsConsent() throws IOException {
     var c = new TrashCluster(1, QUICK, Map.of());
     List<String> records = writeAndDelete(c);
+    removeLastBatch(c);
+
+    assertThat(restoreWithLoss(c)).isEqualTo(records.subList(0, records.size() - 1));
+  }
+
+  public static void anIncompleteTieredTopicDoesNotShareItsObjects() throws IOException {
+    var c = new TrashCluster(1, TieredWork.SETTINGS, Map.of("remote.storage.enable", "true"));
+    var id = c.site.topicId("orders");
+    writeAndDelete(c);
+    var objects = List.copyOf(c.objects());
+    removeLastBatch(c);
+
+    assertThatThrownBy(() -> c.restore("orders", null)).hasMessageContaining("loses-records");
+    c.restore("orders", null, "loses-records");
+    c.write(10);
+
+    assertThat(c.site.topicId("orders")).isNotEqualTo(id);
+    assertThat(c.objects()).isNotEmpty().containsAll(objects);
+  }
+
+  private static void removeLastBatch(TrashCluster c) throws IOException {
     Path active = segments(c).getLast();
     byte[] batches = c.disk().peek(active);
     int batchSize = BatchHeader.sizeInBytes(ByteBuffer.wrap(batches), 0);
     c.disk().overwrite(active, Arrays.copyOf(batches, batches.length - batchSize));
-
-    assertThat(restoreWithLoss(c)).isEqualTo(records.subList(0, records.size() - 1));
   }
 
   public static void aCorruptActiveSegmentIsNotTruncatedInTheTrash() throws IOException {

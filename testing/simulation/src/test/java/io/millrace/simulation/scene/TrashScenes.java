@@ -215,6 +215,21 @@ public final class TrashScenes {
     });
   }
 
+  /// The cleaner's checkpoint cannot show these gaps: the topic was always compacted.
+  public static void aRestartRemembersTheGapsOfAnEvictedCopy() {
+    var c =
+        new TrashCluster(
+            1, QUICK, Map.of("cleanup.policy", "compact", "min.compaction.lag.ms", "3600000"));
+    c.write(20);
+    c.admin.set("orders", "min.compaction.lag.ms", "0").maybeThrow();
+    evictOnFirstNode(c);
+    c.killAndRestart();
+    c.write(20);
+    c.run(3);
+
+    assertThatThrownBy(() -> c.restore("orders", "copy")).hasMessageContaining("loses-records");
+  }
+
   private static void restoreAfterEviction(Consumer<TrashCluster> afterEviction) {
     var c = new TrashCluster(3, QUICK, Map.of());
     c.admin.set("orders", "cleanup.policy", "compact").maybeThrow();
