@@ -96,7 +96,9 @@ class SimMainTest {
     assertThat(out.toString(StandardCharsets.UTF_8))
         .contains("seeds from 5: 3 seeds")
         .contains("1 failed");
-    assertThat(err.toString(StandardCharsets.UTF_8)).contains("seed 6 FAILED: Lost: a record");
+    assertThat(err.toString(StandardCharsets.UTF_8))
+        .contains("seed 6 FAILED: Lost: a record")
+        .contains("repeat: millrace sim --first 6 --seeds 1 --nodes 3");
     List<String> saved = Files.readAllLines(folder.resolve("seed-6.txt"));
     Path program = folder.resolve("seed-6.program");
     assertThat(saved.getFirst()).isEqualTo("replay: millrace sim --program " + program);

@@ -410,7 +410,7 @@ public final class SimCommand implements Callable<Integer> {
       }
     }
     try (var _ = Progress.show(console, () -> explorer.totals().progress())) {
-      explorer.explore(start, limits, jobs, this::onFailure);
+      explorer.explore(start, limits, jobs, (failed, runner) -> onFailure(failed, runner, matrix));
     }
     String totals = "seeds from " + start + ": " + explorer.totals();
     if (json) {
@@ -431,10 +431,13 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   /// Shrinks the run and writes it down. On the thread that found it.
-  private void onFailure(RunResult failed, SeedRunner runner) {
+  private void onFailure(RunResult failed, SeedRunner runner, ScenarioMatrix matrix) {
     // Shrinking takes minutes, and may be interrupted.
     synchronized (console) {
       console.note("seed " + failed.seed() + " FAILED: " + failed.failure());
+      if (pairs == null) {
+        console.note("  repeat: " + matrix.command(failed.seed()));
+      }
     }
     FailureFile.write(save, failed, failed);
     RunResult small = noShrink ? failed : Shrinker.shrink(failed, MOST_SHRINKING_RUNS, runner);

@@ -114,6 +114,6 @@ public final class Explorer {
     return pairs
         .flatMap(_ -> totals.select(seed))
         .map(effects -> Programs.around(seed, effects).toString())
-        .orElseGet(() -> matrix.of(seed).toString());
+        .orElseGet(() -> matrix.source(seed));
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.simulation.explore;
 
+import io.millrace.simulation.generator.ShortPrograms;
 import io.millrace.simulation.program.Options;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
@@ -21,6 +22,10 @@ public final class ScenarioMatrix {
   private static final int SEEDS_PER_WORKLOAD_RUN = 4;
   private static final int SEEDS_PER_STORM_RUN = 3;
   private static final int SEEDS_PER_REPAIR_RUN = 8;
+  private static final int SEEDS_PER_LONG_RUN = 3;
+
+  /// Makes that choice independent of the scenario.
+  private static final long SALT = 110;
 
   /// These stop brokers, disks and the active controller, some for longer than a repair's
   /// countdown.
@@ -40,6 +45,8 @@ public final class ScenarioMatrix {
   /// Every scenario without shared topics.
   public static final ScenarioMatrix WHOLE = new ScenarioMatrix("clusters=1");
 
+  private final ShortPrograms shortPrograms = new ShortPrograms(ScenarioMatrix::isShort);
+  private final String options;
   private final Scenario base;
   private final boolean nodesVary;
   private final boolean durabilityVaries;
@@ -50,6 +57,7 @@ public final class ScenarioMatrix {
 
   /// @param options as [Scenario#parse] takes them
   public ScenarioMatrix(String options) {
+    this.options = options;
     Options given = Options.parse(options);
     base = Scenario.parse(options);
     nodesVary = !given.has("nodes") && !given.has("regions");
@@ -58,6 +66,27 @@ public final class ScenarioMatrix {
     workloadsVary = !given.has("workloads");
     topologyVaries = !given.has("clusters") && !given.has("topology");
     secondsVary = !given.has("seconds");
+  }
+
+  /// The scenario or the program of a seed. Without options, two seeds in three get a short
+  /// program, which is about half of the time.
+  public String source(long seed) {
+    return options.isBlank() && isShort(seed)
+        ? shortPrograms.of(seed).toString()
+        : of(seed).toString();
+  }
+
+  private static boolean isShort(long seed) {
+    return Math.floorMod(spread(seed ^ SALT), SEEDS_PER_LONG_RUN) > 0;
+  }
+
+  /// The command that explores only this seed.
+  public String command(long seed) {
+    return ("millrace sim --first "
+            + seed
+            + " --seeds 1 "
+            + options.replaceAll("(\\S+?)=", "--$1 "))
+        .strip();
   }
 
   public Scenario of(long seed) {

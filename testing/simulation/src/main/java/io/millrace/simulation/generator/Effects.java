@@ -23,7 +23,7 @@ public record Effects(Set<String> names) {
       Stream.of(
               Features.all(),
               Command.ALL.stream().map(Command::name).toList(),
-              // Generated programs have at most three nodes.
+              // Repairs need five nodes, and have their own scenarios.
               Words.all(FaultKind.class).stream()
                   .filter(it -> !Words.one(FaultKind.class, it).enablesRepairs())
                   .toList(),
@@ -38,7 +38,7 @@ public record Effects(Set<String> names) {
       Stream.of(FaultKind.values()).collect(Collectors.toMap(Words::of, kind -> kind));
   private static final List<String> CLIENTS = Words.all(ClientKind.class);
   private static final Set<FaultKind> SINGLE_NODE_FAULTS =
-      Scenario.parse("nodes=1 workloads=mixed")
+      Scenario.parse("nodes=1 durability=fsync workloads=mixed")
           .withFaults(Set.of(FaultKind.values()))
           .possibleFaults();
   private static final int MAX_SERIAL_FAULTS = 5;
@@ -62,6 +62,7 @@ public record Effects(Set<String> names) {
       case "bit-flip" -> List.of("consumer", "restart");
       case "full-transaction-log" -> List.of("transactional");
       case "regions",
+          "many-brokers",
           "elect-leaders",
           "alter-partition-reassignments",
           "replication-factor",
@@ -89,7 +90,9 @@ public record Effects(Set<String> names) {
     return names.size() <= MAX_EFFECTS
         && faults.size() <= MAX_FAULTS
         && faults.stream().filter(Effects::isSerial).count() <= MAX_SERIAL_FAULTS
-        && topology().isPresent();
+        && topology().isPresent()
+        && (!has("many-brokers")
+            || (!has("regions") && faults.stream().noneMatch(Effects::isSerial)));
   }
 
   /// An estimate of the program's CPU time, in arbitrary units.
@@ -103,11 +106,24 @@ public record Effects(Set<String> names) {
             + CLIENTS.stream().filter(this::has).count()
             + (has("tiering") ? 4 : 0)
             + (has("delete-topics") ? 2 : 0);
-    return load * seconds * (2 * clusters - 1) * (has("regions") ? 9 : needReplicas() ? 4 : 1);
+    return load
+        * seconds
+        * (2 * clusters - 1)
+        * (has("regions") || has("many-brokers") ? 9 : needReplicas() ? 4 : 1);
+  }
+
+  /// With ten brokers, replicas are placed on a ring.
+  int nodes() {
+    return has("many-brokers") ? 10 : needReplicas() ? 3 : 1;
   }
 
   boolean needReplicas() {
     return has("replicas") || !SINGLE_NODE_FAULTS.containsAll(faults());
+  }
+
+  /// A single node survives the loss of its page cache only if it syncs each write.
+  boolean needSyncs() {
+    return !needReplicas() && (has("power") || has("remount"));
   }
 
   /// Until a cluster has recovered from the fault.
@@ -140,6 +156,9 @@ public record Effects(Set<String> names) {
   private static boolean allows(Topology topology, String name) {
     if (TOPOLOGIES.contains(name)) {
       return TOPOLOGIES.indexOf(name) == topology.ordinal();
+    }
+    if (name.equals("many-brokers")) {
+      return topology == Topology.SINGLE;
     }
     return switch (topology) {
       case SINGLE -> !name.startsWith("links/") && !name.startsWith("wan-");

@@ -1,5 +1,6 @@
 package io.millrace.simulation.generator;
 
+import io.millrace.metadata.placement.ReplicaPeers;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Durability;
@@ -20,6 +21,7 @@ public final class Features {
       TESTS.put(Words.of(topology), program -> program.topology() == topology);
     }
     TESTS.put("replicas", program -> program.scenario().replicas() > 1);
+    TESTS.put("many-brokers", program -> ReplicaPeers.areLimited(program.scenario().nodes()));
     TESTS.put("regions", program -> program.scenario().spansRegions());
     TESTS.put("default-timers", program -> program.scenario().hasDefaultTimers());
     TESTS.put("compaction", anyTopic(Program.SharedTopic::isCompacted));

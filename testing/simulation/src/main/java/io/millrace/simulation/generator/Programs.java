@@ -33,6 +33,8 @@ public final class Programs {
   /// A targeted program continues for this long after its last step, which may have to be retried.
   private static final int FINAL_SECONDS = 6;
 
+  private static final int SHORT_FINAL_SECONDS = 3;
+
   private static final Set<String> ROLE_CHANGES =
       Set.of("links/failover", "links/reverse", "links/promote", "links/delete");
 
@@ -56,25 +58,42 @@ public final class Programs {
 
   /// A program in which these effects are likely. It has no other features, to stay cheap.
   public static Program around(long seed, Effects effects) {
+    return around(seed, effects, false);
+  }
+
+  /// The same for a few effects, which all meet on one topic.
+  static Program shortAround(long seed, Effects effects) {
+    return around(seed, effects, true);
+  }
+
+  private static Program around(long seed, Effects effects, boolean isShort) {
     Scenario scenario =
         Scenario.parse("nodes=1 seconds=1000")
             .withTopology(effects.topology().orElseThrow())
             .withFaults(Set.copyOf(effects.faults()))
             .withDurability(
-                effects.has("sync") && seed % 2 == 0 ? Durability.FSYNC : Durability.PAGE_CACHE);
+                effects.needSyncs() || (effects.has("sync") && seed % 2 == 0)
+                    ? Durability.FSYNC
+                    : Durability.PAGE_CACHE);
     if (effects.needReplicas()) {
-      scenario = scenario.withNodes(3).withRegions(effects.has("regions") ? 3 : 1);
+      scenario = scenario.withNodes(effects.nodes()).withRegions(effects.has("regions") ? 3 : 1);
     }
     Scenario timed =
         scenario.withWorkloads(
             Set.of(effects.has("default-timers") ? Workload.BACKGROUND : Workload.OPERATOR));
     Program layout = new Programs(seed, timed, effects).layout(scenario.nodes() == 1);
+    if (isShort) {
+      layout = layout.withTopics(layout.topics().subList(0, 1));
+    }
     List<Step> steps =
-        new TargetedSteps(layout, effects, new StepGenerator(layout, scenario)).generate();
+        new TargetedSteps(layout, effects, new StepGenerator(layout, scenario), isShort).generate();
     int lastSecond = (int) (steps.stream().mapToLong(Step::atNanos).max().orElse(0) / SECOND);
     return layout
         .withSteps(steps)
-        .withScenario(layout.scenario().withSeconds(lastSecond + FINAL_SECONDS));
+        .withScenario(
+            layout
+                .scenario()
+                .withSeconds(lastSecond + (isShort ? SHORT_FINAL_SECONDS : FINAL_SECONDS)));
   }
 
   public static boolean isProgram(String source) {
@@ -165,7 +184,9 @@ public final class Programs {
           " min.cleanable.dirty.ratio=0 cleanup.policy=compact"
               + (expires || required.has("delete-records") ? ",delete" : "");
     }
-    if (compacted && tombstonesMayExpire && selects(random, 2)) {
+    if (compacted
+        && tombstonesMayExpire
+        && (selects(random, 2) || (required.has("deleter") && random.oneIn(2)))) {
       settings += " delete.retention.ms=2000";
     }
     if (expires) {

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Draws steps that are likely to have the given [Effects]. Commands get valid arguments and the
@@ -21,10 +22,24 @@ final class TargetedSteps {
   private static final int SWITCH_MS = 5_000;
   private static final int DEFAULT_TIMERS_MS = 40_000;
 
+  /// Commands whose other arguments do other work.
+  private static final Set<String> VARIED =
+      Set.of(
+          "alter-configs",
+          "incremental-alter-configs",
+          "change",
+          "alter-partition-reassignments",
+          "alter-replica-log-dirs",
+          "backup/restore",
+          "offset-commit",
+          "replication-factor",
+          "update-features");
+
   private final Program program;
   private final Effects effects;
   private final StepGenerator steps;
   private final Choices random;
+  private final boolean isShort;
 
   /// By the time in milliseconds.
   private final NavigableMap<Integer, String> primaries = new TreeMap<>();
@@ -32,7 +47,10 @@ final class TargetedSteps {
   /// The period in which commands and ordinary faults begin.
   private int periodMs;
 
-  TargetedSteps(Program program, Effects effects, StepGenerator steps) {
+  /// @param isShort whether the steps are few. They then get arguments that remove records too, and
+  ///   precede or follow an incident
+  TargetedSteps(Program program, Effects effects, StepGenerator steps, boolean isShort) {
+    this.isShort = isShort;
     this.program = program;
     this.effects = effects;
     this.steps = steps;
@@ -59,7 +77,11 @@ final class TargetedSteps {
     return steps.added();
   }
 
+  /// In a short program, half of the steps are close to an earlier one.
   private int time() {
+    if (isShort && !steps.added().isEmpty() && random.oneIn(2)) {
+      return (int) (random.of(steps.added()).atNanos() / Step.MS) + random.between(-500, 1_000);
+    }
     return random.between(1_500, periodMs);
   }
 
@@ -72,11 +94,14 @@ final class TargetedSteps {
         new ArrayList<>(List.of("delete", "create", "pause", "resume", "drop-lease"));
     order.addAll(switches);
     order.removeIf(it -> !effects.has("links/" + it));
-    int atMs = 0;
+    int atMs = isShort ? random.between(0, 3_000) : 0;
     for (String command : order) {
       Topology.Edge link = program.topology().links().getFirst();
       atMs += random.between(1_000, 2_500);
       String mirror = link.peerOf(primaryAt(atMs));
+      if (isShort && command.equals("failover") && !random.oneIn(3)) {
+        steps.add(atMs - 800, link.peerOf(mirror), Words.of(WanFault.WAN_CUT), "for=3");
+      }
       steps.add(atMs, mirror, "links/" + command, "link=" + link.name());
       periodMs = Math.max(periodMs, atMs);
       if (switches.contains(command) && !prefixed) {
@@ -91,7 +116,12 @@ final class TargetedSteps {
   }
 
   private void addCommand(Command command) {
-    int atMs = time();
+    // A deletion ends the topic's history, which should have had time for segments and their
+    // cleanup.
+    int atMs =
+        isShort && command.name().equals("delete-topics")
+            ? periodMs - random.between(0, 1_000)
+            : time();
     for (String line : script(command)) {
       String[] words = line.split(" ", 2);
       boolean stops = words[0].equals(Step.STOP_CLIENT);
@@ -125,23 +155,29 @@ final class TargetedSteps {
     };
   }
 
-  /// Uses the second topic, so that the model can still check all rules on the first.
+  /// Uses the last topic, so that the model can still check all rules on any other.
   private List<String> deletionScript() {
-    String delete = "delete-topics topic=payments";
-    String create = "create-topics topic=payments partitions=4";
+    String topic = " topic=" + program.topicNames().getLast();
+    String delete = "delete-topics" + topic;
+    String create = "create-topics" + topic + " partitions=4";
     List<String> lines = new ArrayList<>(List.of(delete));
     if (effects.has("trash/restore")) {
-      lines.add("trash/restore topic=payments");
+      lines.add("trash/restore" + topic);
     }
     if (effects.has("trash/purge")) {
       lines.addAll(effects.has("trash/restore") ? List.of(create, delete) : List.of());
-      lines.add("trash/purge topic=payments");
+      lines.add("trash/purge" + topic);
     }
-    lines.add(create);
+    if (!isShort || effects.has("create-topics")) {
+      lines.add(create);
+    }
     return lines;
   }
 
   private String arguments(Command command) {
+    if (isShort && VARIED.contains(command.name()) && !random.oneIn(4)) {
+      return steps.arguments(command, random);
+    }
     return switch (command.name()) {
       case "alter-configs" ->
           "topic=events set="
@@ -174,7 +210,9 @@ final class TargetedSteps {
     kinds.sort(Comparator.comparing(Effects::isFinal).thenComparing(Effects::addsBrokers));
     List<String> clusters = random.shuffled(program.topology().clusters());
     for (int first = 0; first < clusters.size(); first++) {
-      int atMs = kinds.size() > clusters.size() && random.oneIn(4) ? time() : periodMs + 2_000;
+      boolean overlaps =
+          isShort ? !random.oneIn(4) : kinds.size() > clusters.size() && random.oneIn(4);
+      int atMs = overlaps ? time() : periodMs + 2_000;
       for (int i = first; i < kinds.size(); i += clusters.size()) {
         addFault(atMs, clusters.get(first), kinds.get(i));
         atMs += 1_000 * Effects.usualSeconds(kinds.get(i));
@@ -186,7 +224,8 @@ final class TargetedSteps {
     int node = random.between(1, program.scenario().nodes());
     String options =
         "for="
-            + Step.seconds(random.between(100, 2_000) * Step.MS)
+            + Step.seconds(
+                random.between(100, isShort && kind.isIncident() ? 5_000 : 2_000) * Step.MS)
             + " node="
             + node
             + " other="

@@ -100,6 +100,25 @@ public enum CoverageMark {
       "org.apache.kafka.raft.KafkaRaftClient", "buildFetchSnapshotRequest"),
   /// A voter cuts off metadata that were never committed.
   METADATA_IS_TRUNCATED("io.millrace.metadata.raft.MetadataLog", "truncateTo"),
+  /// A mirror's tail is saved in a side topic.
+  MIRROR_TAIL_IS_SAVED("io.millrace.linking.tail.SideTopicSaver", "report"),
+  /// A link empties a partition, and copies it again.
+  MIRROR_IS_COPIED_AGAIN("io.millrace.linking.ledger.Gaps", "startRecopy"),
+  /// A mirror lacks offsets that its source has deleted.
+  MIRROR_HAS_A_GAP("io.millrace.linking.ledger.Gaps", "add", "removeIf"),
+  /// A mirror locates its divergence by the offset of a switch, because records or epochs cannot be
+  /// compared.
+  DIVERGENCE_IS_FOUND_BY_SWITCH("io.millrace.linking.mirror.LogComparer", "bySwitch"),
+  /// The offsets of groups are lowered before a mirror's truncation.
+  MIRROR_REWINDS_GROUPS("io.millrace.linking.tail.SideTopicSaver", "rewindGroups"),
+  /// A failover cuts its logs so that transactions stay whole.
+  FAILOVER_APPLIES_CUT("io.millrace.linking.atomicity.CutFailover", "advance"),
+  /// A large cluster places replicas on its ring.
+  REPLICAS_ARE_PLACED_ON_RING("io.millrace.metadata.placement.RingPlacer", "place"),
+  /// The quorum is recovered from one voter.
+  QUORUM_IS_RECOVERED("io.millrace.metadata.recovery.QuorumRecovery", "apply"),
+  /// A restore adds what the cluster lacks from a backup.
+  BACKUP_IS_RESTORED("io.millrace.tiering.backup.ItemWriter", "write"),
   /// A replica comes to lead that is in sync no more, but still eligible (KIP-966).
   ELIGIBLE_LEADER_IS_ELECTED,
   /// The last known leader comes to lead, since nobody is in sync or eligible.
