@@ -164,6 +164,7 @@ final class MirrorRepair {
             return findDeletedTail()
                 .thenCompose(
                     _ -> groupsRewound ? completedFuture(null) : saver.rewindGroups(local, start))
+                .thenCompose(_ -> startRecopy(log.endOffset()))
                 .thenCompose(_ -> cut(new CutPoint.LeaderEndsBelow(log.endOffset(), start)));
           }
           boolean unmatched = gaps().hasUnmatchedWrites(log);
@@ -317,9 +318,13 @@ final class MirrorRepair {
         .rewindGroups(local, Math.clamp(unread, sourceStart, kept))
         .thenCompose(_ ->
             (local.mayLeaveOnlyRemote(offset) ? sourceStart : kept) < validEnd
-                ? host.update(link, List.of(gaps().startRecopy(partition.id(), validEnd)))
+                ? startRecopy(validEnd)
                 : completedFuture(null))
         .thenCompose(_ -> cut(new CutPoint.LeaderEndsBelow(log.endOffset(), offset)));
+  }
+
+  private CompletableFuture<?> startRecopy(long reached) {
+    return host.update(link, List.of(gaps().startRecopy(partition.id(), reached)));
   }
 
   CompletableFuture<Void> cut(CutPoint point) {

@@ -40,6 +40,7 @@ final class KeptOrReported {
       if (item.write().isAcknowledged()
           && item.write().cluster.equals(view.name())
           && !view.keeps(item)
+          && !view.saved(item)
           && view.hasPassed(item)) {
         require(mayBeInTransit(end, item) || !end.isMissing(item, view), item, "is lost");
       }
