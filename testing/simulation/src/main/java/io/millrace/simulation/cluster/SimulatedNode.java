@@ -50,6 +50,8 @@ public final class SimulatedNode {
   private boolean ready;
   private long readyNanos;
   private boolean stopping;
+  private boolean stoppedCleanly = true;
+  private long recoveredNanos = -1;
   private boolean retired;
   private boolean held;
   private @Nullable Path damaged;
@@ -155,6 +157,11 @@ public final class SimulatedNode {
     return isReady() && readyNanos <= nanos;
   }
 
+  /// Whether it has started since then, after an unclean end of its process.
+  public boolean hasRecoveredSince(long nanos) {
+    return recoveredNanos >= nanos;
+  }
+
   /// The running node, null while it is down.
   public @Nullable NodeAssembly assembly() {
     return machine.alive() ? assembly : null;
@@ -174,6 +181,8 @@ public final class SimulatedNode {
       return;
     }
     timeline.tell(name, "starts");
+    recoveredNanos = stoppedCleanly ? recoveredNanos : world.nanos();
+    stoppedCleanly = false;
     failure = null;
     machine = world.node(name);
     ready = false;
@@ -329,6 +338,7 @@ public final class SimulatedNode {
     VirtualNode incarnation = machine;
     running.stop(failure -> {
       timeline.tell(name, failure == null ? "has stopped" : "has stopped: " + failure);
+      stoppedCleanly = failure == null;
       incarnation.kill();
     });
   }

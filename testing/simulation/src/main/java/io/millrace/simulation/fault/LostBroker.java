@@ -39,6 +39,7 @@ final class LostBroker extends Incident {
   private static final long COUNTDOWN_NANOS = SimulatedCluster.REPAIR_AFTER_MS * 1_000_000L;
 
   private final Procedure steps;
+  private final long beganNanos = world.nanos();
 
   LostBroker(Context context, Fault fault) {
     super(context, fault);
@@ -147,7 +148,7 @@ final class LostBroker extends Incident {
     if (!Replicas.contains(state.replicas, lost)) {
       return state.isr.length == state.replicas.length;
     }
-    if (state.leaderRecoveryState == LeaderRecoveryState.RECOVERING) {
+    if (state.leaderRecoveryState == LeaderRecoveryState.RECOVERING || isAwaited(state, lost)) {
       // Further faults have left it as the only replica that may have all records.
       return true;
     }
@@ -158,6 +159,14 @@ final class LostBroker extends Incident {
     return state.addingReplicas.length + state.removingReplicas.length > 0
         && Arrays.stream(state.addingReplicas)
             .allMatch(it -> throttles.rate(id.partition(), it) == null);
+  }
+
+  /// A leader that has crashed compares its log with that of an eligible replica before it leads.
+  private boolean isAwaited(PartitionRegistration state, int lost) {
+    return Arrays.equals(state.elr, new int[] {lost})
+        && Arrays.equals(state.isr, new int[] {state.leader})
+        && cluster.nodes().stream()
+            .anyMatch(it -> it.id() == state.leader && it.hasRecoveredSince(beganNanos));
   }
 
   private void within(String description, BooleanSupplier condition) {
