@@ -29,6 +29,7 @@ import io.millrace.simulation.cluster.SlowIsNotDead;
 import io.millrace.simulation.cluster.StartingBrokersRefuse;
 import io.millrace.simulation.cluster.SyncedSurvives;
 import io.millrace.simulation.cluster.WallClocks;
+import io.millrace.simulation.fault.DamageObserver;
 import io.millrace.simulation.fault.FaultInjector;
 import io.millrace.simulation.generator.Presets;
 import io.millrace.simulation.model.Explanations;
@@ -157,6 +158,11 @@ final class ClusterRun {
     this.cluster =
         new SimulatedCluster(
             world, scenario, timeline, this::mayFail, settings, shared ? name : "");
+    if (shared) {
+      var damage = new DamageObserver(world, cluster, sharedTopics);
+      world.observeDisks(damage);
+      cluster.beforeForgetting(damage::onLeaving);
+    }
     this.clientMachine = world.node(SimulatedCluster.CLIENTS);
     this.clocks = new WallClocks(clientMachine.clock());
     this.answers = new EveryRequestAnswered(world::nanos, new Reach());

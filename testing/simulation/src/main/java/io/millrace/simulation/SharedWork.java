@@ -16,6 +16,7 @@ import io.millrace.simulation.bucket.VirtualObjectStore;
 import io.millrace.simulation.client.SignIn;
 import io.millrace.simulation.client.application.Application;
 import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.fault.StoredLogs;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
@@ -44,11 +45,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
@@ -258,10 +262,13 @@ final class SharedWork {
     String name = program.topology().localName(command.cluster(), command.options().text("topic"));
     Predicate<String> folders = Pattern.compile(Pattern.quote(name) + "-\\d+").asMatchPredicate();
     model.trash.onCommand(
-        command,
-        clusters.site(command.cluster()).cluster.nodes().stream()
-            .map(node -> StoredLogs.values(node, folders))
-            .toList());
+        command, byNode(command.cluster(), node -> StoredLogs.values(node, folders)));
+  }
+
+  private Map<Integer, Set<String>> byNode(
+      String cluster, Function<SimulatedNode, Set<String>> values) {
+    return clusters.site(cluster).cluster.nodes().stream()
+        .collect(Collectors.toMap(node -> node.id() - 1, values));
   }
 
   private void reportReplicas(Step election) {
@@ -330,8 +337,13 @@ final class SharedWork {
               });
         });
     model.waivedChecks().forEach(it -> clusters.timeline.tell("run", "not checked: " + it));
+    access
+        .keySet()
+        .forEach(name -> model.trash.onTrash(name, byNode(name, StoredLogs::trashValues)));
     if (!model.keys.isEmpty()) {
-      eventually(() -> readTrash(it -> it.cause().endsWith("conflict")), model.keys::check);
+      eventually(
+          () -> readTrash(it -> it.cause().endsWith("conflict")),
+          replicas -> replicas.forEach(model.keys::check));
       for (ClusterAccess site : access.values()) {
         eventually(
             () -> site.read(HealthReport.OPERATION, new NoParameters()),
@@ -343,11 +355,16 @@ final class SharedWork {
     }
   }
 
-  private List<ClusterView.Contents> readTrash(Predicate<TrashEntry> wanted) {
-    return access.values().stream()
-        .flatMap(site ->
-            new ClusterReader(program, site, 0)
-                .readTrash(wanted, model.trash.mayHaveDamagedEntries()).stream())
+  /// Restores the wanted entries, and reads the restored topics from each of their replicas.
+  private List<List<ClusterView.Contents>> readTrash(Predicate<TrashEntry> wanted) {
+    access.forEach((name, site) ->
+        new ClusterReader(program, site, 0)
+            .restoreTrash(wanted, entry -> model.trash.explainsFailure(name, entry.name())));
+    return IntStream.range(0, program.scenario().replicas())
+        .mapToObj(replica ->
+            access.values().stream()
+                .flatMap(site -> new ClusterReader(program, site, replica).readRestored().stream())
+                .toList())
         .toList();
   }
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ final class DiskIo {
   private final DiskFaults faults;
   private final Entries entries;
   private final BiConsumer<String, Path> onChange;
+  private final Consumer<Path> onFailure;
   private final CRC32C crc = new CRC32C();
   private final List<VirtualFile> handles = new ArrayList<>();
 
@@ -54,7 +56,9 @@ final class DiskIo {
       Crasher crasher,
       DiskFaults faults,
       Entries entries,
-      BiConsumer<String, Path> onChange) {
+      BiConsumer<String, Path> onChange,
+      Consumer<Path> onFailure) {
+    this.onFailure = onFailure;
     this.onChange = onChange;
     this.name = name;
     this.scheduler = scheduler;
@@ -161,7 +165,12 @@ final class DiskIo {
     }
     long nanos = faults.nanos(kind, scheduler.now());
     elapse(kind, path, what, nanos + faults.hangNanos(path, scheduler.now() + nanos));
-    faults.check(kind, path);
+    try {
+      faults.check(kind, path);
+    } catch (IOException e) {
+      onFailure.accept(path);
+      throw e;
+    }
   }
 
   private void elapse(Operation kind, Path path, String call, long nanos) throws IOException {
@@ -257,6 +266,7 @@ final class DiskIo {
     if (growth > room) {
       int fits = (int) Math.max(0, length - (growth - room));
       store(file, src, faults.partOf(fits), position);
+      onFailure.accept(file.path());
       throw new DiskFullException(file.path(), null);
     }
     store(file, src, length, position);
@@ -288,6 +298,7 @@ final class DiskIo {
     begin(Operation.SYNC, file.path(), "sync", 0);
     if (faults.losesPages(file.path())) {
       file.content().loseDirtyPages();
+      onFailure.accept(file.path());
       throw new IOException(file.path() + ": Input/output error (pages lost)");
     }
     if (scheduler.isLetGo()) {

@@ -3,16 +3,22 @@ package io.millrace.virtual;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Sees the changes of all disks of a world, on the stack of the code that makes them. It must
+/// Sees what happens to all disks of a world, on the stack of the code that causes it. It must
 /// change nothing.
 public interface DiskObserver {
 
-  /// Follows each change, also those of [#beforeDamage].
+  /// Follows each change, also one that is damage.
   ///
   /// @param paths the files or directories that the operation names
-  void onChange(VirtualDisk disk, String operation, List<Path> paths);
+  default void onChange(VirtualDisk disk, String operation, List<Path> paths) {}
 
-  /// Precedes a change that no process makes: a power failure, a lost device, a restore or a
-  /// flipped bit.
-  default void beforeDamage(VirtualDisk disk) {}
+  /// A fault makes a call on this path fail.
+  default void onFailure(VirtualDisk disk, Path path) {}
+
+  /// Precedes a change that the node does not make, such as a power failure or a restore.
+  ///
+  /// @return runs after the change
+  default Runnable beforeDamage(VirtualDisk disk) {
+    return () -> {};
+  }
 }

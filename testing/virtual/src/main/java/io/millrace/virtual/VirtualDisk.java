@@ -60,7 +60,9 @@ public final class VirtualDisk implements Disk {
 
     this.losses = entropy.stream("disk losses");
     this.faults = new DiskFaults(entropy.stream("disk faults"), entropy.stream("disk latencies"));
-    this.io = new DiskIo(name, scheduler, clock, crasher, faults, entries, this::onChange);
+    this.io =
+        new DiskIo(
+            name, scheduler, clock, crasher, faults, entries, this::onChange, this::onFailure);
   }
 
   /// The name of its machine.
@@ -68,8 +70,24 @@ public final class VirtualDisk implements Disk {
     return name;
   }
 
-  private void beforeDamage() {
-    scheduler.diskObservers.forEach(it -> it.beforeDamage(this));
+  /// Announces a change that the node does not make to the [DiskObserver]s.
+  ///
+  /// @return to be run after the change
+  public Runnable beforeDamage() {
+    List<Runnable> ends =
+        scheduler.diskObservers.stream().map(it -> it.beforeDamage(this)).toList();
+    return () -> ends.forEach(Runnable::run);
+  }
+
+  private void damage(String cause, Path path, Runnable change) {
+    Runnable end = beforeDamage();
+    change.run();
+    onChange(cause, path);
+    end.run();
+  }
+
+  private void onFailure(Path path) {
+    scheduler.diskObservers.forEach(it -> it.onFailure(this, path));
   }
 
   private void onChange(String operation, Path... paths) {
@@ -95,9 +113,7 @@ public final class VirtualDisk implements Disk {
   /// Damages the file for good: one bit, counted from the file's beginning.
   public void flipBit(Path path, long bit) throws IOException {
     FileContent file = entries.file(path);
-    beforeDamage();
-    file.flipBit(bit);
-    onChange("bit flip", path);
+    damage("bit flip", path, () -> file.flipBit(bit));
   }
 
   /// Removes these files from the page cache, and returns all others to it.
@@ -164,7 +180,7 @@ public final class VirtualDisk implements Disk {
   /// The power has failed.
   void powerLost() {
     boots++;
-    loseCache("power failure");
+    damage("power failure", ROOT, this::loseCache);
     processEnded();
   }
 
@@ -173,18 +189,16 @@ public final class VirtualDisk implements Disk {
   public void remount() {
     io.requireNoProcess();
     scheduler.trace().add(scheduler.now(), name, "remount disk", 0);
-    loseCache("remount");
+    damage("remount", ROOT, this::loseCache);
     io.recount();
   }
 
-  private void loseCache(String cause) {
-    beforeDamage();
+  private void loseCache() {
     volumeMounts++;
     entries.losePower(losses);
     for (FileContent file : entries.files()) {
       file.losePower(scheduler.now(), losses);
     }
-    onChange(cause, ROOT);
   }
 
   /// The device is gone with all that was on it; another one, empty, takes its place. No process
@@ -192,10 +206,8 @@ public final class VirtualDisk implements Disk {
   public void lose() {
     io.requireNoProcess();
     scheduler.trace().add(scheduler.now(), name, "lose disk", 0);
-    beforeDamage();
-    entries.clear();
+    damage("disk loss", ROOT, entries::clear);
     io.recount();
-    onChange("disk loss", ROOT);
   }
 
   /// Copies all files. Takes no time and leaves no trace.
@@ -210,10 +222,8 @@ public final class VirtualDisk implements Disk {
       throw new IllegalStateException("a process has open files on the disk of " + name);
     }
     scheduler.trace().add(scheduler.now(), name, "restore", path.toString().hashCode());
-    beforeDamage();
-    snapshot.restore(entries, path);
+    damage("restore of a backup", path, () -> snapshot.restore(entries, path));
     io.recount();
-    onChange("restore of a backup", path);
   }
 
   /// Restores the whole disk as a copy tool does, which cannot preserve creation times.

@@ -17,10 +17,13 @@ public interface DiskChange {
 
   /// Must be called in a step of the machine.
   default void applyTo(VirtualNode machine) {
+    Runnable end = machine.disk().beforeDamage();
     try {
       apply(machine.disk());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    } finally {
+      end.run();
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -48,6 +49,7 @@ public final class SimulatedCluster {
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private final FaultLog faultLog = new FaultLog();
   private final Map<String, EventLoop> controllerQueues = new TreeMap<>();
+  private Consumer<SimulatedNode> onLeaving = _ -> {};
   private int lastId;
 
   public SimulatedCluster(
@@ -158,8 +160,13 @@ public final class SimulatedCluster {
     return add(properties, new FormatOptions(clusterId(), null, true, Map.of(), null));
   }
 
+  public void beforeForgetting(Consumer<SimulatedNode> observer) {
+    onLeaving = observer;
+  }
+
   /// It does not belong to the cluster any more.
   public void forget(SimulatedNode node) {
+    onLeaving.accept(node);
     nodes.remove(node);
   }
 

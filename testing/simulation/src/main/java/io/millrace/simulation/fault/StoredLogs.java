@@ -47,6 +47,16 @@ public final class StoredLogs {
     return segments(node, folders).stream().flatMap(Segment::values).collect(Collectors.toSet());
   }
 
+  /// The values in the folders of the trash.
+  public static Set<String> trashValues(SimulatedNode node) {
+    Set<String> folders =
+        node.machine().disk().filesBelow(Incident.ROOT).stream()
+            .filter(file -> file.endsWith("trash-note"))
+            .map(file -> file.getName(1).toString())
+            .collect(Collectors.toSet());
+    return values(node, folders::contains);
+  }
+
   static List<RecordBatch> batches(SimulatedNode node, Predicate<String> folders) {
     return segments(node, folders).stream().flatMap(it -> it.batches.stream()).toList();
   }

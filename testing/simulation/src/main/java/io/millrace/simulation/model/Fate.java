@@ -24,9 +24,8 @@ public enum Fate {
   TRIMMED,
   /// A command removed it, and another one purged the trash.
   PURGED,
-  /// A command removed it, and faults destroyed the copies of the trash: files on all its replicas
-  /// but one, and on each that had it. For a tiered topic a restore suffices, as does one such
-  /// fault at a later leader, unless only a deletion removed it.
+  /// A command removed it, it has not returned, and [TrashDamage] has seen faults destroy its
+  /// copies.
   TRASH_DESTROYED,
   /// A command separated it from the marker of its transaction.
   MARKER_LOST,

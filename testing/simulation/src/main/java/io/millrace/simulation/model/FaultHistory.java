@@ -6,6 +6,7 @@ import static io.millrace.simulation.program.Step.SECOND;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.FaultLog;
+import io.millrace.simulation.scenario.FaultLog.Damage;
 import io.millrace.simulation.scenario.FaultLog.Injection;
 import io.millrace.simulation.scenario.FaultLog.Leader;
 import io.millrace.simulation.scenario.FaultLog.Restore;
@@ -61,12 +62,34 @@ public final class FaultHistory {
                     && command.sentNanos < it.restoreNanos());
   }
 
+  /// Whether a backup has brought back a folder of this topic's trash.
+  boolean hasRestoredTrash(String cluster, String topic) {
+    return replicaRestores.get(cluster) instanceof FaultLog log
+        && log.replicaRestores().stream()
+            .flatMap(it -> it.folders().stream())
+            .map(Topology::sharedName)
+            .anyMatch(it -> it.startsWith(topic + "-") && it.endsWith("-stray"));
+  }
+
   Stream<Injection> all() {
     return logs.values().stream().flatMap(log -> log.injections().stream());
   }
 
   Stream<Injection> in(String cluster) {
     return logs.get(cluster) instanceof FaultLog log ? log.injections().stream() : Stream.empty();
+  }
+
+  Stream<Damage> damages(String cluster) {
+    return logs.get(cluster) instanceof FaultLog log ? log.damages().stream() : Stream.empty();
+  }
+
+  /// What this fault was seen to destroy.
+  Stream<Damage> damages(String cluster, Injection fault) {
+    return damages(cluster)
+        .filter(it ->
+            (it.node() == fault.fault().node() || fault.kind() == FaultKind.MEMBERSHIP)
+                && fault.fromNanos() <= it.nanos()
+                && it.nanos() < recoveredNanos(fault));
   }
 
   Stream<Injection> replacements(String cluster) {
@@ -129,14 +152,14 @@ public final class FaultHistory {
         .orElse(nanos);
   }
 
-  /// Whether the fault's node led the partition when the fault began, or at any later time.
-  boolean hasLedSince(String cluster, Injection fault, TopicPartition partition) {
+  /// Whether the node led the damaged partition at that time, or at any later one.
+  boolean hasLedSince(String cluster, Damage damage) {
     boolean led = false;
     for (Leader leader : leaders(cluster)) {
-      if (leader.partition().equals(partition)) {
+      if (leader.partition().equals(damage.partition())) {
         led =
-            leader.node() == fault.fault().node()
-                || (led && propagatedNanos(leader.fromNanos()) > fault.fromNanos());
+            leader.node() == damage.node()
+                || (led && propagatedNanos(leader.fromNanos()) > damage.nanos());
       }
     }
     return led;

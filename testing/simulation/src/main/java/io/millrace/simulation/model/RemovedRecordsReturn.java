@@ -4,38 +4,29 @@ import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
-import io.millrace.simulation.scenario.FaultKind;
-import io.millrace.simulation.scenario.FaultLog.Injection;
-import io.millrace.simulation.scenario.Scenario;
-import java.util.Collections;
-import java.util.Comparator;
+import io.millrace.simulation.scenario.Topology;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// A record that a command has removed from all clusters returns from the trash, at its offset.
 public final class RemovedRecordsReturn {
   private final Map<Write.Item, List<Removal>> expected = new LinkedHashMap<>();
-  private final Map<Step, List<Set<String>>> copies = new LinkedHashMap<>();
+  private final TrashDamage damage = new TrashDamage();
   private @Nullable FinalState state;
 
-  /// [Fate#RESTORED], which [#check] has yet to confirm, unless an event names the trash's copy.
+  /// [Fate#RESTORED], which [#check] has yet to confirm, unless a command names the trash's copy.
   static Fate fate(FinalState end, Write.Item item, List<Removal> removals) {
     if (removals.stream().anyMatch(it -> isPurged(end, item, it))) {
       return Fate.PURGED;
     }
-    if (end.views().stream()
-        .map(ClusterView::name)
-        .filter(name ->
-            name.equals(item.write().cluster) || removals.stream().anyMatch(it -> it.isAt(name)))
-        .anyMatch(name -> isDestroyed(end, item, removals, name))) {
-      return Fate.TRASH_DESTROYED;
-    }
+
     return removals.stream()
             .anyMatch(it ->
                 it.cause() instanceof Removal.UncleanElection election
@@ -54,66 +45,14 @@ public final class RemovedRecordsReturn {
                     < end.operator.doneNanos(it));
   }
 
-  /// Each replica has its own trash, which is never copied again. One replica may have missed the
-  /// record, unless its disk had it at the command. Trimmed remote segments stay only while a
-  /// replica with their entry leads, so one damaged leader suffices.
-  private static boolean isDestroyed(
-      FinalState end, Write.Item item, List<Removal> removals, String cluster) {
-    Write write = item.write();
-    Scenario scenario = end.program.scenario();
-    Removal first = Collections.min(removals, Comparator.comparingLong(Removal::sentNanos));
-    List<Injection> faults =
-        end.faults
-            .in(cluster)
-            .filter(it ->
-                it.kind().destroysFiles(scenario.durability())
-                    && write.beganNanos < it.untilNanos()
-                    && first.sentNanos() < FaultHistory.recoveredNanos(it))
-            .toList();
-    List<Integer> reassignedSizes =
-        end.operator
-            .all("alter-partition-reassignments")
-            .filter(it ->
-                it.isAt(cluster)
-                    && it.has("topic", write.topic())
-                    && it.step.options().integer("partition") == item.partition().partition())
-            .map(it -> it.step.options().text("replicas").split(",").length)
-            .toList();
-    boolean moved =
-        !reassignedSizes.isEmpty()
-            || end.faults.in(cluster).anyMatch(it -> it.kind() == FaultKind.MEMBERSHIP);
-    if (end.isTiered(write.topic())
-        && (end.faults.restores(cluster).anyMatch(it -> write.beganNanos < it.restoreNanos())
-            || (removals.stream().anyMatch(it -> !(it.cause() instanceof Removal.Deletion))
-                && faults.stream()
-                    .anyMatch(
-                        it -> moved || end.faults.hasLedSince(cluster, it, item.partition()))))) {
-      return true;
-    }
-    Set<Integer> damaged = faults.stream().map(it -> it.fault().node()).collect(Collectors.toSet());
-    int replicas = reassignedSizes.stream().reduce(scenario.replicas(), Math::min);
-    return damaged.size() >= Math.max(1, replicas - 1)
-        && (moved
-            || !first.isAt(cluster)
-            || damaged.containsAll(end.model.trash.holders(first, item)));
+  /// @param disks by node, the values of the step's topic when the command is sent
+  public void onCommand(Step step, Map<Integer, Set<String>> disks) {
+    damage.onCommand(step, disks);
   }
 
-  /// @param disks by node index, the values of the step's topic when the command is sent
-  public void onCommand(Step step, List<Set<String>> disks) {
-    copies.put(step, disks);
-  }
-
-  /// The nodes that are known to have had the record before the removal.
-  private List<Integer> holders(Removal removal, Write.Item item) {
-    List<Set<String>> disks =
-        removal.command() instanceof Attempt command
-                && item.write().completedNanos < command.sentNanos
-            ? copies.getOrDefault(command.step, List.of())
-            : List.of();
-    return IntStream.range(0, disks.size())
-        .filter(node -> disks.get(node).contains(item.value()))
-        .boxed()
-        .toList();
+  /// @param disks by node, the values in its trash after the faults
+  public void onTrash(String cluster, Map<Integer, Set<String>> disks) {
+    damage.onTrash(cluster, disks);
   }
 
   void expect(FinalState end, Map<Write.Item, List<Removal>> removed) {
@@ -127,28 +66,44 @@ public final class RemovedRecordsReturn {
     return expected.isEmpty();
   }
 
-  /// Whether a fault may have left entries that cannot be restored. A follower whose clock is
-  /// behind takes routine retention for a trim, and its leader does not keep those remote segments.
-  public boolean mayHaveDamagedEntries() {
+  /// Whether an event explains why the cluster cannot restore an entry of this topic.
+  public boolean explainsFailure(String cluster, String topic) {
     return state instanceof FinalState end
-        && end.faults
-            .all()
-            .anyMatch(it ->
-                it.kind().destroysCluster()
-                    || it.kind().destroysFiles(end.program.scenario().durability())
-                    || (it.kind() == FaultKind.CLOCK_JUMP
-                        && end.program.topics().stream().anyMatch(Program.SharedTopic::isTiered)));
+        && TrashDamage.explainsFailure(end, cluster, Topology.sharedName(topic));
   }
 
-  /// @param restored the partitions of all restored topics
-  public void check(List<ClusterView.Contents> restored) {
+  /// @param replicas for the leaders, and then for each follower, the partitions of all restored
+  ///   topics in the same order
+  public void check(List<List<ClusterView.Contents>> replicas) {
     if (state instanceof FinalState end) {
-      expected.forEach(
-          (item, removals) -> end.model.fates.put(item, confirm(end, item, removals, restored)));
+      for (List<ClusterView.Contents> restored : replicas.reversed()) {
+        checkEqual(end, replicas.getFirst(), restored);
+        expected.forEach(
+            (item, removals) -> end.model.fates.put(item, confirm(end, item, removals, restored)));
+      }
     }
   }
 
-  private static Fate confirm(
+  /// The copies of a compacted topic differ, because its replicas have compacted independently.
+  private static void checkEqual(
+      FinalState end, List<ClusterView.Contents> leaders, List<ClusterView.Contents> followers) {
+    for (int i = 0; i < leaders.size(); i++) {
+      Map<String, Long> leader = leaders.get(i).offsets();
+      Map<String, Long> follower = followers.get(i).offsets();
+      for (String value : Utils.union(TreeSet::new, leader.keySet(), follower.keySet())) {
+        Write.Item item = end.clients.item(value);
+        if (!Objects.equals(leader.get(value), follower.get(value))
+            && !end.mayBeCompacted(item.write().topic())) {
+          throw new InvariantBroken(
+                  RemovedRecordsReturn.class,
+                  item + " differs between the replicas of its restored topic")
+              .at(item.partition());
+        }
+      }
+    }
+  }
+
+  private Fate confirm(
       FinalState end,
       Write.Item item,
       List<Removal> removals,
@@ -181,6 +136,13 @@ public final class RemovedRecordsReturn {
         && end.operator.any(
             it -> wasIncomplete(end, item.write(), it) && abortsCopy(end, it, removals))) {
       return Fate.MARKER_LOST;
+    }
+    if (end.views().stream()
+        .map(ClusterView::name)
+        .filter(name ->
+            name.equals(item.write().cluster) || removals.stream().anyMatch(it -> it.isAt(name)))
+        .anyMatch(name -> damage.destroyed(end, item, removals, name))) {
+      return Fate.TRASH_DESTROYED;
     }
     throw new InvariantBroken(RemovedRecordsReturn.class, item + " does not return from the trash")
         .at(item.partition());

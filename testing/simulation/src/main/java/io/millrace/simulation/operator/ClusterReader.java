@@ -28,6 +28,7 @@ import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
@@ -131,10 +132,8 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
     }
   }
 
-  /// Restores the wanted entries of the trash, and reads all restored topics.
-  ///
-  /// @param skipsFailures whether an entry may be damaged. The model decides if it was needed
-  public List<ClusterView.Contents> readTrash(Predicate<TrashEntry> wanted, boolean skipsFailures) {
+  /// @param mayFail the entries that may be damaged. The model decides if they were needed
+  public void restoreTrash(Predicate<TrashEntry> wanted, Predicate<TrashEntry> mayFail) {
     TrashCommands.restoreAll(
         program,
         site,
@@ -142,12 +141,28 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
             .map(MetadataResponseTopic::name)
             .toList(),
         wanted,
-        skipsFailures);
-    return topics(MetadataRequest.Builder.allTopics()).stream()
-        .filter(topic -> topic.name().contains(TrashCommands.RESTORED))
-        .flatMap(topic ->
-            topic.partitions().stream().map(partition -> site.fetchAll(topic, partition, replica)))
-        .toList();
+        mayFail);
+  }
+
+  /// Reads the partitions of this program's restored topics, ordered by their names.
+  ///
+  /// @throws ApiException while a replica is not in sync, and so could not be read
+  public List<ClusterView.Contents> readRestored() {
+    Map<TopicPartition, ClusterView.Contents> logs = new TreeMap<>(Requests.BY_NAME);
+    for (var topic : topics(MetadataRequest.Builder.allTopics())) {
+      if (topic.name().contains(TrashCommands.RESTORED)
+          && program.topicNames().stream().anyMatch(topic.name()::contains)) {
+        for (var state : topic.partitions()) {
+          var partition = new TopicPartition(topic.name(), state.partitionIndex());
+          if (state.isrNodes().size() < state.replicaNodes().size()) {
+            throw Errors.NOT_ENOUGH_REPLICAS.exception(
+                partition + " has replicas that are not in sync");
+          }
+          logs.put(partition, site.fetchAll(topic, state, replica));
+        }
+      }
+    }
+    return List.copyOf(logs.values());
   }
 
   private Collection<MetadataResponseTopic> topics(MetadataRequest.Builder request) {

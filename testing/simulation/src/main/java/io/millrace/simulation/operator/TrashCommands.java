@@ -57,7 +57,7 @@ final class TrashCommands {
       ClusterAccess site,
       Collection<String> existing,
       Predicate<TrashEntry> wanted,
-      boolean skipsFailures) {
+      Predicate<TrashEntry> mayFail) {
     for (TrashEntry entry :
         site.read(TrashOperations.LIST, new NoParameters()).entries().reversed()) {
       String target = entry.name() + RESTORED + entry.id();
@@ -71,7 +71,7 @@ final class TrashCommands {
               "restore-" + site.nanos.getAsLong(),
               restore(entry.id(), target, List.of(Risk.Kind.LOSES_RECORDS.toString())));
         } catch (ApiException e) {
-          if (!skipsFailures) {
+          if (!mayFail.test(entry)) {
             throw e;
           }
           site.timeline.tell("operator", "cannot restore " + entry + ": " + e.getMessage());

@@ -44,6 +44,13 @@ public final class FaultLog {
   /// @param node an index, as in [Fault]
   public record Leader(TopicPartition partition, int node, int epoch, long fromNanos) {}
 
+  /// A node was seen to lose a part of its copy of a partition, in the log or in the trash.
+  ///
+  /// @param node its id minus one, as in [Fault]
+  /// @param fromOffset the records below it are unaffected. A log may end at its first gap
+  public record Damage(int node, TopicPartition partition, long fromOffset, long nanos) {}
+
+  private final List<Damage> damages = new ArrayList<>();
   private final List<Leader> leaders = new ArrayList<>();
   private final List<Injection> injections = new ArrayList<>();
   private final List<Restore> restores = new ArrayList<>();
@@ -76,6 +83,14 @@ public final class FaultLog {
 
   public void onReplicaRestored(ReplicaRestore restore) {
     replicaRestores.add(restore);
+  }
+
+  public void onDamage(Damage damage) {
+    damages.add(damage);
+  }
+
+  public List<Damage> damages() {
+    return damages;
   }
 
   public void onLeader(Leader leader) {

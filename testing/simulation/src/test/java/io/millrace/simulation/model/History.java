@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -98,6 +99,19 @@ final class History {
     east.onInjected(new Fault(0, 0, kind, node, 0, SECOND, 0), tick());
   }
 
+  /// A fault that is seen to destroy the node's copy from this offset on.
+  void damage(FaultKind kind, int node, long fromOffset) {
+    fault(kind, node);
+    east.onDamage(new FaultLog.Damage(node, partition, fromOffset, nanos));
+  }
+
+  /// The account if these logs return from the trash, on all replicas.
+  Map<String, Long> judgeTrash(View view, ClusterView.Contents... restored) {
+    judge(view);
+    model.trash.check(List.of(List.of(restored)));
+    return model.account();
+  }
+
   void elect(int node) {
     east.onLeader(new FaultLog.Leader(partition, node, leaderEpoch++, tick()));
   }
@@ -142,8 +156,14 @@ final class History {
   /// @param disks the records of each node
   void command(String action, String options, List<List<Record>> disks) {
     Step step = step("east", action, options);
-    model.trash.onCommand(step, disks.stream().map(History::values).toList());
+    model.trash.onCommand(step, byNode(disks));
     accept(step, null);
+  }
+
+  static Map<Integer, Set<String>> byNode(List<List<Record>> disks) {
+    return IntStream.range(0, disks.size())
+        .boxed()
+        .collect(Collectors.toMap(it -> it, it -> values(disks.get(it))));
   }
 
   private static Set<String> values(List<Record> records) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Each test shows a loss that an event excuses, and a similar one that it does not.
 class ModelTest {
   private static final String COMPACTED = "cleanup.policy=compact";
+  private static final View EMPTY_EAST = new View("east", List.of());
   private static final View EMPTY_WEST = new View("west", List.of());
 
   @Test
@@ -163,24 +164,73 @@ class ModelTest {
     var history = new History("single", "", "idempotent");
     history.write();
     history.command("delete-topics", "topic=events");
-    history.fault(FaultKind.DISK_LOSS, 0);
 
-    history.judge(east(List.of()));
-    assertDoesNotReturn(() -> history.model.trash.check(List.of()));
-    history.fault(FaultKind.DISK_FULL, 1);
-    assertThat(history.judge(east(List.of()))).isEqualTo(Map.of("TRASH_DESTROYED", 1L));
+    history.damage(FaultKind.DISK_LOSS, 0, 0);
+    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
+    history.damage(FaultKind.DISK_FULL, 1, 0);
+    assertThat(history.judgeTrash(EMPTY_EAST)).isEqualTo(Map.of("TRASH_DESTROYED", 1L));
+  }
+
+  @Test
+  void aFaultExcusesOnlyWhatItWasSeenToDestroy() {
+    var history = new History("single", "", "idempotent");
+    List<Record> records = history.write(2);
+    history.command("alter-partition-reassignments", "topic=events partition=1 replicas=1");
+    history.command("delete-topics", "topic=events");
+    var first = log(pick(records, 0), pick(records, 0));
+
+    history.fault(FaultKind.POWER, 0);
+    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST, first));
+    assertThat(history.model.trash.explainsFailure("east", "events")).isFalse();
+
+    history.damage(FaultKind.POWER, 0, 1);
+    assertThat(history.judgeTrash(EMPTY_EAST, first))
+        .isEqualTo(Map.of("RESTORED", 1L, "TRASH_DESTROYED", 1L));
+    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
+    assertThat(history.model.trash.explainsFailure("east", "events")).isTrue();
+    assertThat(history.model.trash.explainsFailure("east", "payments")).isFalse();
   }
 
   @Test
   void theTrashSurvivesWhileOneDiskWithTheRecordDoes() {
     var history = new History("single", "", "idempotent");
     List<Record> records = history.write(2);
-    history.command("delete-topics", "topic=events", List.of(records, records, pick(records, 0)));
-    history.fault(FaultKind.DISK_LOSS, 0);
-    history.fault(FaultKind.DISK_FULL, 1);
+    List<Record> first = pick(records, 0);
+    history.command("delete-topics", "topic=events", List.of(records, records, first));
+    history.damage(FaultKind.DISK_LOSS, 0, 0);
+    history.damage(FaultKind.DISK_FULL, 1, 0);
 
-    assertThat(history.judge(east(List.of())))
+    assertThat(history.judgeTrash(EMPTY_EAST, log(first, first)))
         .isEqualTo(Map.of("RESTORED", 1L, "TRASH_DESTROYED", 1L));
+    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
+  }
+
+  @Test
+  void aReassignmentExcusesNoCopyThatIsStillInTheTrash() {
+    var history = new History("single", "", "idempotent");
+    List<Record> records = history.write(1);
+    history.command("alter-partition-reassignments", "topic=events partition=1 replicas=1,2");
+    history.command("delete-topics", "topic=events", List.of(records, records, records));
+    history.damage(FaultKind.DISK_LOSS, 0, 0);
+
+    history.model.trash.onTrash("east", History.byNode(List.of(List.of(), records)));
+    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
+    history.damage(FaultKind.DISK_FULL, 1, 0);
+    assertThat(history.judgeTrash(EMPTY_EAST)).containsOnlyKeys("TRASH_DESTROYED");
+  }
+
+  @Test
+  void everyReplicaOfARestoredTopicHasItsRecords() {
+    var history = new History("single", "", "idempotent");
+    List<Record> records = history.write(1);
+    history.command("delete-topics", "topic=events");
+    history.judge(EMPTY_EAST);
+    var whole = List.of(log(records, records));
+
+    history.model.trash.check(List.of(whole, whole));
+    assertThatThrownBy(
+            () -> history.model.trash.check(List.of(whole, List.of(log(List.of(), List.of())))))
+        .hasMessageEndingWith("differs between the replicas of its restored topic");
   }
 
   @Test
@@ -189,18 +239,19 @@ class ModelTest {
     history.elect(1);
     history.elect(0);
     history.write();
-    history.fault(FaultKind.DISK_FULL, 0);
+    history.damage(FaultKind.DISK_FULL, 0, 0);
     history.idle(11);
     history.command("delete-records", "topic=events partition=1 offset=1");
-    history.write();
+    List<Record> later = history.write(1);
     history.command("delete-topics", "topic=events");
-    history.fault(FaultKind.DISK_FULL, 1);
+    history.damage(FaultKind.DISK_FULL, 1, 0);
+    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST, log(later, later)));
 
-    assertThat(history.judge(east(List.of()))).isEqualTo(Map.of("RESTORED", 2L));
     history.elect(1);
     history.elect(0);
-    assertThat(history.judge(east(List.of())))
+    assertThat(history.judgeTrash(EMPTY_EAST, log(later, later)))
         .isEqualTo(Map.of("RESTORED", 1L, "TRASH_DESTROYED", 1L));
+    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
   }
 
   @Test
@@ -242,11 +293,11 @@ class ModelTest {
     var lastAborted = List.of(log(pick(records, 0), records));
 
     history.judge(east(records));
-    assertDoesNotReturn(() -> history.model.trash.check(lastAborted));
+    assertDoesNotReturn(() -> history.model.trash.check(List.of(lastAborted)));
     history.command("create-topics", "topic=events partitions=4");
     history.judge(east(records));
-    assertDoesNotReturn(() -> history.model.trash.check(List.of(log(List.of(), records))));
-    history.model.trash.check(lastAborted);
+    assertDoesNotReturn(() -> history.model.trash.check(List.of(List.of(log(List.of(), records)))));
+    history.model.trash.check(List.of(lastAborted));
     assertThat(history.model.account()).isEqualTo(Map.of("RESTORED", 1L, "MARKER_LOST", 1L));
   }
 

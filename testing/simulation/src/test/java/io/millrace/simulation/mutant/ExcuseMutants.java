@@ -152,6 +152,35 @@ final class ExcuseMutants {
             "retention.ms=15000",
             FAILOVER,
             DROPS_TAIL),
+        Mutant.of(
+                PREFIX + "retention at a mirror, a plan omits the partition that is copied again",
+                """
+                run seed=1 loops=1 round-trip-ms=200
+                scenario nodes=1 seconds=16 topology=pair workloads=none
+                topic events partitions=4 segment.ms=500
+                client idempotent events
+                step 0 at 1.7 east wan-cut for=3
+                step 1 at 2.4 west links/failover link=east-west
+                step 2 at 7.8 west incremental-alter-configs topic=events set=retention.ms=7
+                step 3 at 8 west wan-cut for=2
+                step 4 at 8.8 east links/failover link=east-west
+                step 5 at 13.4 east wan-cut for=2
+                step 6 at 14.6 west links/failover link=east-west
+                """,
+                in("linking.mirror.MirrorRepair", "toSourceStart").passes(-1L, "startRecopy"))
+            .caught(6, Set.of("KeptOrReported")),
+        of(
+            "a lost eligible replica, a cleanly restarted leader waits for it",
+            "LostBroker",
+            "nodes=5 seconds=8 faults=restart,lost-broker",
+            "",
+            """
+            client idempotent events
+            step 0 at 0.1 east alter-partition-reassignments topic=events partition=1 replicas=1,2
+            step 1 at 2 east lost-broker node=1 other=2 for=1 detail=0
+            step 2 at 5 east restart node=2 other=1 for=0.5 detail=0
+            """,
+            in("replication.partition.LogComparison", "isExempt").returns(false)),
         of(
             "a reverted retention, a trim passes its offset",
             "KeptOrReported",
