@@ -1,5 +1,5 @@
 # The README's test command, with the format check and the linters. It needs no secret, so it also
-# runs in a fork. The acceptance tests with system programs are in .ci/run.
+# runs in a fork. The acceptance tests with system programs are in .ci/check and .ci/run.
 name: verify
 
 on:

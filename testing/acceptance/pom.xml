@@ -23,6 +23,7 @@
     <acceptance.first>smoke</acceptance.first>
     <acceptance.jdk.only>true</acceptance.jdk.only>
     <acceptance.seed/>
+    <acceptance.reruns>0</acceptance.reruns>
     <!-- The release before the pinned one: clients, tools and broker. -->
     <kafka.before>4.3.1</kafka.before>
     <old.clients.2>2.8.2</old.clients.2>
@@ -383,6 +384,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- A test that passes only the second time is reported as flaky. -->
+          <rerunFailingTestsCount>${acceptance.reruns}</rerunFailingTestsCount>
           <!-- The launcher must not build while Maven does. -->
           <environmentVariables>
             <MILLRACE_SKIP_BUILD>1</MILLRACE_SKIP_BUILD>
@@ -416,7 +419,7 @@
             <goals><goal>test</goal></goals>
             <configuration>
               <skip>${acceptance.skip}</skip>
-              <excludedGroups>smoke,exclusive,parity,year,${acceptance.excluded},${tests.excluded}</excludedGroups>
+              <excludedGroups>smoke,exclusive,${acceptance.excluded}</excludedGroups>
             </configuration>
           </execution>
           <execution>
@@ -427,7 +430,7 @@
               <skip>${acceptance.skip}</skip>
               <forkCount>1</forkCount>
               <groups>exclusive</groups>
-              <excludedGroups>smoke,soak,parity,year,${acceptance.excluded},${tests.excluded}</excludedGroups>
+              <excludedGroups>${acceptance.first},${acceptance.excluded}</excludedGroups>
             </configuration>
           </execution>
         </executions>
@@ -457,13 +460,10 @@
       <properties><acceptance.skip>false</acceptance.skip></properties>
     </profile>
     <profile>
-      <id>long</id>
-      <properties><tests.excluded>none</tests.excluded></properties>
-    </profile>
-    <profile>
       <!-- The soak in place of the smoke tests; two hours, or -Dsoak.minutes. -->
       <id>soak</id>
       <properties>
+        <tests.parts>manual</tests.parts>
         <acceptance.first>soak</acceptance.first>
         <acceptance.jdk.only>false</acceptance.jdk.only>
       </properties>

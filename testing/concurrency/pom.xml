@@ -35,10 +35,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <id>long</id>
-      <properties><tests.excluded>none</tests.excluded></properties>
-    </profile>
-  </profiles>
 </project>

@@ -14,7 +14,6 @@
   <description>The virtual world run as a whole cluster in one thread.</description>
   <properties>
     <simulation.args/>
-    <tests.excluded>slow,long</tests.excluded>
     <!-- Less time in the compiler, as for `millrace sim`: see io.millrace.cli.sim.Sim. -->
     <simulation.jit>-XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=512m -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=8</simulation.jit>
     <!-- Identity hashes that depend on nothing: see RunLoader. -->
@@ -29,32 +28,13 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><scope>test</scope></dependency>
   </dependencies>
   <profiles>
-    <!-- The slow directed simulations run in CI, which keeps plain mvn verify short. -->
-    <profile>
-      <id>acceptance</id>
-      <activation><property><name>acceptance</name><value>true</value></property></activation>
-      <properties><tests.excluded>long</tests.excluded></properties>
-    </profile>
-    <profile>
-      <id>long</id>
-      <properties><tests.excluded>none</tests.excluded></properties>
-    </profile>
     <!-- Ten virtual days of fresh seeds of the whole matrix, for the night: some three hours on two
          cores. What fails is in target/simulation-failures. -->
     <profile>
       <id>sim-long</id>
       <properties>
         <simulation.args>-Dsimulation.virtual.days=10 -Xmx3g</simulation.args>
-        <tests.excluded>none</tests.excluded>
-      </properties>
-    </profile>
-    <!-- Every planted bug instead of a few: mvn -Pmutants verify -pl testing/simulation -am
-         -Dtest=MutationTest -Dsurefire.failIfNoSpecifiedTests=false -->
-    <profile>
-      <id>mutants</id>
-      <properties>
-        <simulation.args>-Dsimulation.mutants=true</simulation.args>
-        <tests.excluded>none</tests.excluded>
+        <test>ClusterSimulationTest#holdsOverTheWholeMatrix,DaysTest</test>
       </properties>
     </profile>
   </profiles>

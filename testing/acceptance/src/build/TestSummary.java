@@ -2,6 +2,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -13,6 +15,8 @@ import java.util.stream.Stream;
 /// the acceptance tests.
 final class TestSummary {
   private static final String REPORT = "glob:**/target/surefire-reports/TEST-*.xml";
+  private static final Pattern FLAKY =
+      Pattern.compile("<testcase name=\"([^\"]*)\" classname=\"([^\"]*)\"[^>]*>\\s*<flaky");
 
   private record Counts(long tests, long failed, long skipped) {
     static Counts of(String report) {
@@ -40,33 +44,37 @@ final class TestSummary {
   private TestSummary() {}
 
   public static void main(String[] args) throws IOException {
-    Map<String, Counts> byFolder = read(Path.of(args[0]).toRealPath(), Instant.parse(args[1]));
+    Path root = Path.of(args[0]).toRealPath();
+    Map<String, Counts> byFolder = new TreeMap<>();
+    List<String> flaky = new ArrayList<>();
+    for (Path file : reports(root, Instant.parse(args[1]))) {
+      String report = Files.readString(file);
+      byFolder.merge(root.relativize(file).getName(0).toString(), Counts.of(report), Counts::plus);
+      FLAKY.matcher(report).results().forEach(it -> flaky.add(it.group(2) + "#" + it.group(1)));
+    }
     IO.println("\nTests of this build");
     byFolder.forEach((folder, counts) -> IO.println("  %-10s %s".formatted(folder, counts)));
     IO.println("Total: " + byFolder.values().stream().reduce(new Counts(0, 0, 0), Counts::plus));
-    IO.println("\nFurther tests");
+    flaky.forEach(test -> IO.println("FLAKY, passed only when repeated: " + test));
     if (Boolean.parseBoolean(args[2])) {
       IO.println(
-          "  .ci/run                              lint, slow tests, other clients and tools; installs them on Debian");
-      IO.println(
-          "  mvn verify -Dacceptance=true         the same tests, if those programs are installed");
+          """
+
+          Further tests
+            .ci/check                            lint, scenes, other clients and tools; installs them on Debian
+            .ci/run                              that check, and one of the six slices of all other tests
+            mvn verify -Dacceptance=true -Plong  all tests, if those programs are installed
+            ./millrace sim --minutes 10          new simulation seeds
+          """);
     }
-    IO.println(
-        "  mvn verify -Dacceptance=true -Plong  long tests too; see testing/acceptance/README.md");
-    IO.println("  ./millrace sim --minutes 10          new simulation seeds\n");
   }
 
-  private static Map<String, Counts> read(Path root, Instant buildStart) throws IOException {
-    Map<String, Counts> byFolder = new TreeMap<>();
+  private static List<Path> reports(Path root, Instant buildStart) throws IOException {
     try (Stream<Path> files = Files.walk(root, 5)) {
-      for (Path file :
-          files.filter(root.getFileSystem().getPathMatcher(REPORT)::matches).toList()) {
-        if (Files.getLastModifiedTime(file).toInstant().isAfter(buildStart)) {
-          String folder = root.relativize(file).getName(0).toString();
-          byFolder.merge(folder, Counts.of(Files.readString(file)), Counts::plus);
-        }
-      }
+      return files
+          .filter(root.getFileSystem().getPathMatcher(REPORT)::matches)
+          .filter(file -> file.toFile().lastModified() > buildStart.toEpochMilli())
+          .toList();
     }
-    return byFolder;
   }
 }

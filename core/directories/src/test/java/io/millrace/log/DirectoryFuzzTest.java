@@ -17,7 +17,6 @@ import java.util.logging.Logger;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whatever stands in a log directory's own files (the three checkpoints, the marker of a clean
@@ -85,7 +84,6 @@ class DirectoryFuzzTest {
   }
 
   @Test
-  @Tag("long")
   void standsFreshSeeds() {
     long seed = Long.getLong("fuzz.seed", System.nanoTime());
     System.out.println("DirectoryFuzzTest: -Dfuzz.seed=" + seed);

@@ -28,7 +28,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -141,7 +140,6 @@ class RecoveryFuzzTest {
   }
 
   @Test
-  @Tag("long")
   void standsFreshSeeds() {
     long seed = Long.getLong("fuzz.seed", System.nanoTime());
     System.out.println("RecoveryFuzzTest: -Dfuzz.seed=" + seed);

@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -79,7 +78,6 @@ class ScheduleTest {
 
   @ParameterizedTest
   @MethodSource("scenarios")
-  @Tag("long")
   void aPlantedRaceIsFound(Method scenario) throws Exception {
     assertThat(firstFailure(scenario, true))
         .isNotEmpty()

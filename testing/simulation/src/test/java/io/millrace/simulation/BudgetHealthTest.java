@@ -20,12 +20,10 @@ import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(InRunLoader.class)
-@Tag("slow")
 class BudgetHealthTest {
   private static final TopicPartition OFFENDER = new TopicPartition("offender", 0);
   private static final TopicPartition OTHER = new TopicPartition("other", 0);

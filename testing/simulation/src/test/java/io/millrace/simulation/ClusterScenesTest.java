@@ -38,7 +38,6 @@ import io.millrace.simulation.scene.UndoScenes;
 import io.millrace.simulation.scene.UndoneElectionScenes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Directed simulations of coordinators, the trash and recovery.
@@ -59,19 +58,16 @@ class ClusterScenesTest {
     return SharedLoader.scenes(MemberRecordScenes.class);
   }
 
-  @Tag("slow")
   @TestFactory
   Stream<DynamicTest> topicNames() {
     return SharedLoader.scenes(TopicNameScenes.class);
   }
 
-  @Tag("slow")
   @TestFactory
   Stream<DynamicTest> longDurations() {
     return SharedLoader.scenes(SettingLimitScenes.class).filter(ClusterScenesTest::isOfDurations);
   }
 
-  @Tag("long")
   @TestFactory
   Stream<DynamicTest> settingLimits() {
     return SharedLoader.scenes(SettingLimitScenes.class).filter(scene -> !isOfDurations(scene));
@@ -91,7 +87,6 @@ class ClusterScenesTest {
     return SharedLoader.scenes(ThrottleScenes.class);
   }
 
-  @Tag("slow")
   @TestFactory
   Stream<DynamicTest> queues() {
     return SharedLoader.scenes(QueueScenes.class);
@@ -112,7 +107,6 @@ class ClusterScenesTest {
         BusyLoopScenes.class);
   }
 
-  @Tag("slow")
   @TestFactory
   Stream<DynamicTest> droppedPackets() {
     return SharedLoader.scenes(DroppedPacketScenes.class);
@@ -143,7 +137,6 @@ class ClusterScenesTest {
     return SharedLoader.scenes(MissingKeyScenes.class);
   }
 
-  @Tag("slow")
   @TestFactory
   Stream<DynamicTest> trash() {
     return SharedLoader.scenes(
@@ -157,13 +150,11 @@ class ClusterScenesTest {
   }
 
   @TestFactory
-  @Tag("slow")
   Stream<DynamicTest> identity() {
     return SharedLoader.scenes(RestoreScenes.class, CopyScenes.class, MetadataBackupScenes.class);
   }
 
   @TestFactory
-  @Tag("slow")
   Stream<DynamicTest> recovery() {
     return SharedLoader.scenes(QuorumRecoveryScenes.class, BackupScenes.class);
   }

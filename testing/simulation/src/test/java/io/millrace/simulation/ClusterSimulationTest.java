@@ -11,7 +11,6 @@ import io.millrace.simulation.explore.ScenarioMatrix;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,14 +36,12 @@ class ClusterSimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void aClusterWithMoreBrokersThanVotersKeepsItsGuarantees() throws Exception {
     passed(1, "nodes=12 seconds=15");
   }
 
   /// The frozen leader reads one outdated metadata update before a producer's next batch.
   @Test
-  @Tag("slow")
   void aDeposedLeaderReportsNoSequenceGapWhenItResumes() throws Exception {
     passed(
         56486,
@@ -54,14 +51,12 @@ class ClusterSimulationTest {
 
   /// Half a second each way, and a tenth of a core: that costs speed and nothing else.
   @Test
-  @Tag("slow")
   void whoIsSlowIsNotTakenForDead() throws Exception {
     passed(1, "nodes=3 seconds=60 faults=slow-link,slow-process workloads=idempotent,reader");
   }
 
   /// A node comes back with an empty disk and a new directory id.
   @Test
-  @Tag("slow")
   void aLostDiskIsMadeGood() throws Exception {
     passed(3003, "nodes=3 durability=fsync faults=kill,disk-loss");
   }
@@ -79,7 +74,6 @@ class ClusterSimulationTest {
   /// `__consumer_offsets`: by its old metadata it led on, and members whose sessions had ended made
   /// it write other records in an epoch that its followers had already.
   @Test
-  @Tag("slow")
   void aCoordinatorWritesNothingBeforeItsNodeIsRegistered() throws Exception {
     passed(
         84000500,
@@ -106,14 +100,12 @@ class ClusterSimulationTest {
 
   /// All nodes in turn, under load, with other settings.
   @Test
-  @Tag("slow")
   void aRollingUpgradeLosesNothing() throws Exception {
     passed(2, "nodes=3 seconds=20 faults=upgrade");
   }
 
   /// New brokers join, get replicas, and leave for good, while others die.
   @Test
-  @Tag("slow")
   void brokersJoinAndLeave() throws Exception {
     passed(1, "nodes=3 seconds=20 faults=membership,kill");
   }
@@ -146,20 +138,17 @@ class ClusterSimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void aLostCatalogIsRebuiltFromTheStore() throws Exception {
     passed(
         1, "nodes=3 seconds=20 workloads=tiered,delete-records faults=lost-catalog,kill,restart");
   }
 
   @Test
-  @Tag("slow")
   void allWorkloadsSurviveAllOrdinaryFaults() throws Exception {
     passed(2065, "nodes=3 durability=page-cache seconds=20 faults=all workloads=all");
   }
 
   @Test
-  @Tag("slow")
   void groupsAndReadersDoNotNoticeAMaliciousClient() throws Exception {
     passed(
         1,
@@ -167,7 +156,6 @@ class ClusterSimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void littleBandwidthLosesNothing() throws Exception {
     passed(1, "nodes=3 seconds=20 faults=bandwidth");
   }
@@ -175,7 +163,6 @@ class ClusterSimulationTest {
   /// Drawn from the whole matrix: the same few in each run, which fails for a change alone. The
   /// profile `sim-long` tries virtual days of fresh ones, saves what fails and goes on.
   @Test
-  @Tag("long")
   void holdsOverTheWholeMatrix() throws Exception {
     String days = System.getProperty("simulation.virtual.days");
     int threads = days == null ? 1 : Runtime.getRuntime().availableProcessors();

@@ -9,13 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Counts the events that a cluster without clients handles for each broker: at its start, when
 /// idle, and when one of three racks fails. Each broker has six replicas.
-@Tag("slow")
 @ExtendWith(InRunLoader.class)
 class ControlPlaneWorkTest {
   private static final int SMALL = 12;

@@ -11,13 +11,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// From the kill of the active controller until all other nodes know that its broker is fenced.
 @ExtendWith(InRunLoader.class)
-@Tag("slow")
 class ControllerFailoverTest {
   private static final Path LOG = SimulatedNode.METADATA_DIRECTORY.resolve("__cluster_metadata-0");
   private static final int KILLS = 5;

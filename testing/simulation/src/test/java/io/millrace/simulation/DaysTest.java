@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -31,9 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 ///
 /// Records live for a day, producers without a word too; offsets of groups that nobody is in and
 /// transactional ids a week. Each day another node is stopped, or killed, and comes back.
-@Tag("slow")
 @ExtendWith(InRunLoader.class)
-@Tag("long")
 class DaysTest {
 
   private static final int DAYS = 8;

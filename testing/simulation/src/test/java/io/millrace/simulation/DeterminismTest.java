@@ -8,12 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A run is a function of (code, seed). Held by two processes, since the salts of collections are
 /// fixed at each start of a JVM and a second run in the same one would not notice them.
-@Tag("slow")
 class DeterminismTest {
 
   private static final String SCENARIO =

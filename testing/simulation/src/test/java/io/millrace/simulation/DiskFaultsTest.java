@@ -6,13 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.simulation.scene.DiskScenes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Failed and missing directories, cleanups, corrupt journals and silent clients.
-@Tag("slow")
 class DiskFaultsTest {
 
   @TestFactory

@@ -10,7 +10,6 @@ import io.millrace.virtual.VirtualWorld;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// the disk of each in turn is so busy that a sync takes seconds, which freezes nobody. Only a node
 /// that others have found silent may be fenced. Producers with acks=all go on as soon as their
 /// partitions are led again, whatever its followers still wait for from the frozen leader.
-@Tag("slow")
 @ExtendWith(InRunLoader.class)
 class FreezeTest {
 

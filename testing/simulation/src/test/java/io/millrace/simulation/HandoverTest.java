@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 ///
 /// One of the three is the active controller, too.
 @ExtendWith(InRunLoader.class)
-@Tag("slow")
 class HandoverTest {
 
   private static final long CALM_NANOS = SECOND;

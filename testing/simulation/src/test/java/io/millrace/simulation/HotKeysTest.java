@@ -3,11 +3,9 @@ package io.millrace.simulation;
 import static io.millrace.simulation.SharedLoader.RUNS;
 
 import io.millrace.simulation.scene.HotKeyScenes;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("slow")
 class HotKeysTest {
   @ParameterizedTest
   @ValueSource(strings = {"keysExpireWithTheirTraffic", "anOldSampleIsNotAppliedToLaterTraffic"})

@@ -8,14 +8,12 @@ import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.virtual.DiskFaults;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// With default timers, leadership leaves an impaired broker and returns, without further changes.
-@Tag("slow")
 @ExtendWith(InRunLoader.class)
 class ImpairmentTest {
   private SteadyCluster stage;

@@ -6,13 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Words;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@Tag("slow")
 class IncidentTest {
   static List<FaultKind> explored() {
     return FaultKind.exploredIncidents();

@@ -25,11 +25,9 @@ import io.millrace.simulation.scene.UnreadableSegmentScenes;
 import io.millrace.simulation.scene.WorkerScenes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Directed simulations of several clusters. `-Dsimulation.scene=REGEX` selects scenes by name.
-@Tag("slow")
 class LinkScenesTest {
 
   @TestFactory

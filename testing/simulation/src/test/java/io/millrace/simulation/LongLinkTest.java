@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.metadata.PartitionRegistration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Replicates one partition between three brokers that are 120 ms apart.
 @ExtendWith(InRunLoader.class)
-@Tag("slow")
 class LongLinkTest {
   private static final TopicPartition PARTITION = new TopicPartition(SteadyCluster.TOPIC, 0);
   private static final long MS = SECOND / 1_000;

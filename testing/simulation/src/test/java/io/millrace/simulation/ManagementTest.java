@@ -32,14 +32,12 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Calls every registered management operation on three nodes under load: while all are healthy,
 /// with one frozen, with one dead, and without a quorum.
 @ExtendWith(InRunLoader.class)
-@Tag("slow")
 public class ManagementTest {
 
   private static final int NODES = 3;

@@ -17,7 +17,6 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// Each failure follows the recovery from the previous one, the countdown and the checkpoint
 /// interval that detects a dead idle disk are short, and the partitions are empty. So it measures
 /// the failovers, which the model omits, but no copying.
-@Tag("long")
 @ExtendWith(InRunLoader.class)
 class MonthTest {
   private static final int NODES = Integer.getInteger("simulation.nodes", 78);

@@ -15,14 +15,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.TopicImage;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A producer outruns the disk of one replica. The replica takes records at the disk's rate, and
 /// the clients of other partitions notice nothing.
-@Tag("slow")
 @ExtendWith(InRunLoader.class)
 class NarrowDiskTest {
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.explore.ScenarioMatrix;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,7 +25,6 @@ class QueueTest {
     return LongStream.rangeClosed(2, 7);
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @MethodSource("seeds")
   void invariantsHold(long seed) {

@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.metadata.PartitionRegistration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// With default timers and `min.insync.replicas=1`, no guard lets one more failure lose records.
 /// Broker 1 is the controller, and broker 2 the first leader.
-@Tag("slow")
 @ExtendWith(InRunLoader.class)
 class RedundancyTest {
   private static final TopicPartition ID = new TopicPartition("orders", 0);

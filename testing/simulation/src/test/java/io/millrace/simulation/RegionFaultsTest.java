@@ -6,13 +6,11 @@ import io.millrace.simulation.scene.IsolationScenes;
 import io.millrace.simulation.scene.RegionScenes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Clusters that span three regions.
-@Tag("slow")
 class RegionFaultsTest {
 
   @TestFactory

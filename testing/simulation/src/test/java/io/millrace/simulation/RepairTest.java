@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.metadata.Replicas;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -44,7 +43,6 @@ class RepairTest {
   private SimulatedCluster cluster;
 
   @Test
-  @Tag("slow")
   void aDeadBrokerIsReplacedAfterFifteenMinutesAndASecondOneLosesNothing() {
     start(Map.of(MODE, "repair"));
     SimulatedNode dead = node(5);
@@ -166,7 +164,6 @@ class RepairTest {
 
   /// `millrace size` and `MonthModelTest` assume rounds of copies, without a gap between them.
   @Test
-  @Tag("slow")
   void aRebuildTakesAsLongAsItsRoundsOfCopies() {
     int copySeconds = 4;
     // Requests to the controller share the links, and each may wait for one record.

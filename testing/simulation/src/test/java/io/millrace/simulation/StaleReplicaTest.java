@@ -5,14 +5,12 @@ import static io.millrace.simulation.SharedLoader.RUNS;
 import io.millrace.simulation.scene.LostFileScenes;
 import io.millrace.simulation.scene.RestoreScenes;
 import java.util.Collections;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Replicas that were restored from a snapshot, or have lost files.
-@Tag("slow")
 class StaleReplicaTest {
 
   @ParameterizedTest

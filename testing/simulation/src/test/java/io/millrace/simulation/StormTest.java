@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.simulation.client.storm.Storms;
 import io.millrace.simulation.explore.ScenarioMatrix;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Misbehaving applications beside ordinary clients.
-@Tag("slow")
 class StormTest {
   @Test
   void othersContinueBesideFloodsAndAFullBudget() {
@@ -25,7 +23,6 @@ class StormTest {
     return LongStream.rangeClosed(1, 12);
   }
 
-  @Tag("long")
   @ParameterizedTest
   @MethodSource("seeds")
   void invariantsHoldUnderFaults(long seed) {

@@ -22,12 +22,10 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Changes the files of a node with TLS: its metadata, its CRL and its certificate.
-@Tag("slow")
 class CertificateFilesTest {
   @TempDir Path directory;
   @AutoClose private TlsNodes cluster;

@@ -19,12 +19,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Withdraws credentials in a cluster of a dedicated controller and two brokers.
-@Tag("slow")
 class RevocationTest {
   private static TlsNodes cluster;
   private static Path admin;

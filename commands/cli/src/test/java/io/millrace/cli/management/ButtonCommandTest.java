@@ -21,7 +21,6 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.image.TopicImage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The command that a console dialog displays has the same effect as its button.
-@Tag("slow")
 class ButtonCommandTest {
   /// A shell or an option parser could misread this name.
   private static final String GROUP = "-it's $HOME";

@@ -48,14 +48,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The command, the console, HTTP and Kafka's admin API give the same answer to each change.
-@Tag("slow")
 class ReviewAgreementTest {
   private static final String PROTECTED = "change.consent.required=true";
   private static final AtomicInteger NAMES = new AtomicInteger();

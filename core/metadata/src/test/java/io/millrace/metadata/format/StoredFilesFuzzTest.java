@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.apache.kafka.common.utils.internals.Crc32C;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whatever stands in the files that a start reads before anything else (`meta.properties`,
@@ -42,7 +41,6 @@ class StoredFilesFuzzTest {
   }
 
   @Test
-  @Tag("long")
   void standsFreshSeeds() throws IOException {
     long seed = Long.getLong("fuzz.seed", System.nanoTime());
     System.out.println("StoredFilesFuzzTest: -Dfuzz.seed=" + seed);

@@ -10,7 +10,6 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// the liars are silent the quorum elects a leader and commits.
 ///
 /// `-Dfuzz.seconds` (profile `fuzz-long`) says how long fresh seeds are tried.
-@Tag("slow")
 class LyingPeersFuzzTest {
 
   private static final long MS = SECOND / 1000;
@@ -72,7 +70,6 @@ class LyingPeersFuzzTest {
   }
 
   @Test
-  @Tag("long")
   void quorumsOutliveThemForLong() {
     long seed = Long.getLong("fuzz.seed", System.nanoTime());
     System.out.println("LyingPeersFuzzTest: -Dfuzz.seed=" + seed);

@@ -19,7 +19,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.raft.ElectionState;
 import org.apache.kafka.raft.ReplicaKey;
 import org.apache.kafka.server.common.KRaftVersion;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -140,7 +139,6 @@ class QuorumStateFileTest {
   }
 
   @Test
-  @Tag("long")
   void readsOrRefusesForLong() throws IOException {
     long seed = Long.getLong("fuzz.seed", System.nanoTime());
     System.out.println("QuorumStateFileTest: -Dfuzz.seed=" + seed);

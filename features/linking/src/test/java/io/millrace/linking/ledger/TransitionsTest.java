@@ -16,14 +16,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Visits every state that a few commands can reach, with any number of crashes, cuts and delayed
 /// notices between them. [ClusterModel] checks each step.
-@Tag("slow")
 class TransitionsTest {
   private record Path(@Nullable Path before, String step, int at) {
     @Override

@@ -16,13 +16,11 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two brokers whose links to their controller take up to half a second each way: they learn of
 /// every topic, and nobody is fenced, also where the controller is restarted meanwhile.
 @Exclusive
-@Tag("long")
 class SlowLinkTest {
   private static final int CONTROLLER = 1;
   private static final List<Integer> BROKERS = List.of(2, 3);

@@ -13,7 +13,6 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The contents of the archives. The tests in `deploy` run the image and the Debian package.
@@ -44,7 +43,6 @@ class PackagesTest {
   }
 
   @Test
-  @Tag("long")
   void theArchiveWithARuntimeNeedsNoOtherJava() {
     String unpack = "tar -xzf \"$0\"/millrace_*_linux_*.tar.gz --strip-components 1";
     Program.ofSystem("sh", "dash", "-c", unpack, BUILT.toString())
@@ -53,6 +51,16 @@ class PackagesTest {
         .expectSuccess();
 
     assertRunsOnItsOwnRuntime(directory);
+  }
+
+  @Test
+  void theDebianPackageNeedsNoOtherJava() {
+    String file = BUILT.resolve("millrace.deb").toString();
+    Program.ofSystem("dpkg-deb", "dpkg", "--extract", file, directory.toString())
+        .run()
+        .expectSuccess();
+
+    assertRunsOnItsOwnRuntime(directory.resolve("opt/millrace"));
   }
 
   private void assertRunsOnItsOwnRuntime(Path home) {

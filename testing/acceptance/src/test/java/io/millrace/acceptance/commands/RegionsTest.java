@@ -18,14 +18,12 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three regions of real processes. The region with the leaders fails in each way under
 /// transactional load.
 @OnlyMillrace
 @Exclusive
-@Tag("long")
 class RegionsTest {
   private static final int EU = 1;
   private static final int AP = 3;

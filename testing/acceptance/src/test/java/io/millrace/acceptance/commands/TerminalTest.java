@@ -15,12 +15,10 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Commands as a person meets them: in a terminal.
-@Tag("long")
 class TerminalTest {
   /// A progress line comes after one second.
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(3);

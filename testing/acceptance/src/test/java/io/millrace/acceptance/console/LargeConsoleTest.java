@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Producer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// timings.
 @OnlyMillrace
 @Exclusive
-@Tag("long")
 class LargeConsoleTest {
   private static final int PORT = FreePorts.chooseOne();
   private static final Path AUDIT = Suite.scratchDirectory("large-console-audit");

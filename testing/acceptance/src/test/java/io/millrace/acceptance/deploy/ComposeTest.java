@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -52,7 +51,6 @@ class ComposeTest {
         .map(service -> Named.of(service.get("source").asText(), service));
   }
 
-  @Tag("long")
   @ParameterizedTest
   @MethodSource("publicFiles")
   void aPublicComposeFileRunsUnchanged(JsonNode service) {
@@ -85,7 +83,6 @@ class ComposeTest {
   }
 
   @Test
-  @Tag("long")
   void theClusterServesTheHostAndOtherContainers() throws IOException {
     up(Podman.DISTRIBUTION.resolve("container/compose-cluster.yaml"));
     onHost("seq 100 | kcat -P -m 30 -b 127.0.0.1:9192 -t orders");

@@ -14,12 +14,10 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The chart in a real control plane, with its pods under podman.
 @OnlyMillrace
-@Tag("long")
 @WithPodman
 class HelmTest {
   private static final String CHART = ChartTest.CHART.toString();

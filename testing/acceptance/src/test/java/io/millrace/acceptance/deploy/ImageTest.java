@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The image in place of Apache's, Confluent's and Bitnami's.
@@ -60,7 +59,6 @@ class ImageTest {
   }
 
   @Test
-  @Tag("long")
   void aDockerfileForApachesImageWorks() throws IOException {
     Path context = podman.newVolume();
     Files.writeString(
@@ -86,7 +84,6 @@ class ImageTest {
   }
 
   @Test
-  @Tag("long")
   void aReplacedDefaultConfigurationAppliesAndKeepsExistingData() throws IOException {
     Path volume = podman.newVolume();
     Container first = container().mount(volume, "/var/lib/kafka/data").startNode();
@@ -156,7 +153,6 @@ class ImageTest {
   }
 
   @Test
-  @Tag("long")
   void bitnamisCommandsSetTheNodeIdAndTheVoters() {
     String scripts = "/opt/bitnami/scripts/kafka/";
     Container node =
@@ -172,7 +168,6 @@ class ImageTest {
   }
 
   @Test
-  @Tag("long")
   void mountedLibrariesAJaasFileAndExtraArgumentsReachTheJvm() throws IOException {
     Path config = podman.newVolume();
     Files.writeString(config.resolve("options"), "-Dfrom.file=yes\n");
@@ -202,7 +197,6 @@ class ImageTest {
   }
 
   @Test
-  @Tag("long")
   void everyToolStarts() {
     Container node = container().startNode();
     for (String tool : node.shell("ls /opt/kafka/bin/*").lines().toList()) {

@@ -25,7 +25,6 @@ import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -247,7 +246,6 @@ class LauncherTest {
 
   /// Needs an x86-64 machine, and the cache that the build makes.
   @Test
-  @Tag("long")
   void theAotCacheWorksOnAnOlderProcessor() throws IOException {
     Program.ofSystem("qemu-x86_64-static", "qemu-user-static", "--version").run().expectSuccess();
     Path jdk = Path.of(System.getProperty("java.home"));

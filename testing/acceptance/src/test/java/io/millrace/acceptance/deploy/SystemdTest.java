@@ -3,13 +3,11 @@ package io.millrace.acceptance.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.OnlyMillrace;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The Debian package on a Debian that systemd runs.
 @OnlyMillrace
 @WithPodman
-@Tag("long")
 class SystemdTest {
   private static final String MAIN_PID = "$(systemctl show -P MainPID millrace)";
 

@@ -11,14 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the commands of `docs/start/cluster.md` as written. Each host is a container with systemd,
 /// sshd and its own address, and the administrator's machine is another one.
 @OnlyMillrace
 @WithPodman
-@Tag("long")
 class WalkthroughTest {
   private static final Duration STEP_TIME = Duration.ofMinutes(8);
   private static final String HEALTHY = "millrace health --wait 300 --strict --profile prod";

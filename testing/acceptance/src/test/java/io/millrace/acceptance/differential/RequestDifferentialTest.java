@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -41,13 +40,11 @@ class RequestDifferentialTest {
   }
 
   @Test
-  @Tag("long")
   void aSecondFixedSeedFindsNoDifference() {
     Sequence.run(kafka, judged, 4, STEPS);
   }
 
   @Test
-  @Tag("long")
   void freshSeedsFindNoDifference() {
     Random seeds = Suite.random("request sequences");
     for (int i = 0; i < 100; i++) {

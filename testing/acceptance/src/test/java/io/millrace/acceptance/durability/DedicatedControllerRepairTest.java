@@ -13,12 +13,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The controller has neither a listener nor a password in common with the brokers.
 @OnlyMillrace
-@Tag("long")
 class DedicatedControllerRepairTest {
   private static final String BROKER =
       """

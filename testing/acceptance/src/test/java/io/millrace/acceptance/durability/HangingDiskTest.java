@@ -25,7 +25,6 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three nodes with one event loop and two disks each. Disk `a` also holds the metadata log.
@@ -78,7 +77,6 @@ class HangingDiskTest {
   }
 
   @Test
-  @Tag("long")
   void writesHangOnTheMetadataDiskOfTheActiveController() throws IOException {
     survives(
         "write",
@@ -88,7 +86,6 @@ class HangingDiskTest {
   }
 
   @Test
-  @Tag("long")
   void syncsHang() throws IOException {
     survives("sync", 1, "b", Map.of("flush.messages", "1"));
   }
@@ -99,13 +96,11 @@ class HangingDiskTest {
   }
 
   @Test
-  @Tag("long")
   void retentionHangsInARenameUnderThePartitionsGuard() throws IOException {
     survives("rename", 3, "b", Map.of("retention.ms", "1"));
   }
 
   @Test
-  @Tag("long")
   void followersThatTheIsrNeedsContinueOnASlowDisk() throws IOException {
     String topic = topic(List.of(1, 2), Map.of("min.insync.replicas", "2"));
     try (var producer = clients.producer()) {

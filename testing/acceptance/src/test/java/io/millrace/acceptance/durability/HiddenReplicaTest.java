@@ -14,13 +14,11 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A disk with an older copy is mounted over the directory of the last in-sync replica.
 @OnlyMillrace
-@Tag("long")
 class HiddenReplicaTest {
 
   private static final Path ROOT = Suite.scratchDirectory("hidden-replica");

@@ -12,13 +12,11 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A process that may open few files: it hosts more partitions than that, and connections wait.
 /// (Kafka's broker ends, and does so again at every start.)
 @OnlyMillrace
-@Tag("long")
 class OpenFilesTest {
 
   private static final int FILES = 500;

@@ -34,7 +34,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -63,7 +62,6 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("long")
   void aFourthBrokerTakesItsShareAndLeaves() throws IOException {
     String topic = topic("shared", 3, 3);
     try (CheckedLoad records = new CheckedLoad(clients, topic, 3, PAUSE);
@@ -265,7 +263,6 @@ class OperationsTest {
   }
 
   @Test
-  @Tag("long")
   void everyNodeIsRestartedInTurn() throws IOException {
     String topic = topic("rolling", 2, 3);
     try (CheckedLoad records = new CheckedLoad(clients, topic, 2, PAUSE)) {

@@ -19,13 +19,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The last in-sync replica returns first, with an outdated or incomplete log.
 @OnlyMillrace
-@Tag("long")
 class RestoredReplicaTest {
 
   private static final Path ROOT = Suite.scratchDirectory("restored-replica");

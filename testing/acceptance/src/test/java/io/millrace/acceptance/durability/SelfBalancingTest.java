@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// that joins makes uneven, is moved while records flow; no client sees an error, and nothing is
 /// lost.
 @OnlyMillrace
-@Tag("long")
 class SelfBalancingTest {
   private static final int PARTITIONS = 8;
 

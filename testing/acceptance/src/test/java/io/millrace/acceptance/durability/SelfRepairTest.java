@@ -19,14 +19,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Two of four brokers die in turn under load, with `balancer.mode=repair`. The operator only runs
 /// the commands that `health` prints.
 @OnlyMillrace
-@Tag("long")
 class SelfRepairTest {
   private static final int PARTITIONS = 4;
 

@@ -26,14 +26,12 @@ import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients that begin large requests and do not finish them, or ask for large answers and do not
 /// read them, on a node with 48 MB of direct memory: others produce and consume all the time.
 @OnlyMillrace
 @Exclusive
-@Tag("long")
 class SlowClientsTest {
 
   private static final int PARTITIONS = 3;

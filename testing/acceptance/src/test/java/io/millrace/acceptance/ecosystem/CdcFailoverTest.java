@@ -10,12 +10,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The runbook for failover and failback in `docs/use/cdc.md`.
 @OnlyMillrace
-@Tag("long")
 class CdcFailoverTest {
   @Test
   void topicsMatchTheirTablesAfterFailoverAndFailback() throws IOException {

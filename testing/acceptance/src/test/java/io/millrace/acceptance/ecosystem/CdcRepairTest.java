@@ -12,12 +12,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Each way in which a topic can differ from its table is reported, and the named repair works.
 @OnlyMillrace
-@Tag("long")
 class CdcRepairTest {
   private static final CaptureSite SITE = new CaptureSite();
   private static DatabaseServer postgres;
@@ -273,7 +271,6 @@ class CdcRepairTest {
   }
 
   @Test
-  @Tag("long")
   void stopsAtAPromotedStandby() throws IOException {
     for (DatabaseServer database : List.of(postgres, mariaDb)) {
       String name = "standby" + database.port;

@@ -26,7 +26,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `millrace cdc` with real databases, on a node with TLS, SCRAM and ACLs. The first `cdc add`
@@ -148,7 +147,6 @@ class CdcTest {
   }
 
   @Test
-  @Tag("long")
   void showsSnapshotProgressAndResumesFromAKeptSlot() throws Exception {
     postgres.sql(
         "SET ROLE cdc; CREATE TABLE big (id int PRIMARY KEY); INSERT INTO big SELECT generate_series(1, 100); ANALYZE big");
@@ -188,7 +186,6 @@ class CdcTest {
   }
 
   @Test
-  @Tag("long")
   void anInvalidTopicNameOrALargeEventDoesNotBlockTheOutbox() throws Exception {
     postgres.sql(
         """
@@ -217,7 +214,6 @@ class CdcTest {
   }
 
   @Test
-  @Tag("long")
   void offsetsOfAnEarlierCaptureDoNotSuppressTheSnapshot() throws Exception {
     postgres.sql("SET ROLE cdc; CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)");
     withCluster("cdc", "add", postgresUrl(), "--name=again", "--tables=t");

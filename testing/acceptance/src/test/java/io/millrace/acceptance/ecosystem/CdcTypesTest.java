@@ -12,13 +12,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The test behind the allow-lists. For each type in a database's catalog, either the preflight
 /// warns, or random values pass the first snapshot, the stream and an incremental snapshot.
 @OnlyMillrace
-@Tag("long")
 class CdcTypesTest {
   private static final int ROWS = 60;
   private static final long SEED = Long.getLong("cdc.seed", 1);

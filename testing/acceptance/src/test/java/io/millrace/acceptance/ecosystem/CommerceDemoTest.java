@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.utils.Utils;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// `millrace demo commerce` with all of its faults, under a small load.
 @Exclusive
 @OnlyMillrace
-@Tag("long")
 class CommerceDemoTest {
   private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -22,13 +22,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The exactly-once job in `clients/flink`, which keeps a count for each key in Flink's state.
-@Tag("long")
 @OnlyMillrace
 class FlinkTest {
   private static final int KEYS = 10;

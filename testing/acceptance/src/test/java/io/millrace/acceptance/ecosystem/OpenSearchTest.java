@@ -13,13 +13,11 @@ import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node sends its logs and metrics to a real OpenSearch, and each panel of our dashboard finds
 /// them.
 @OnlyMillrace
-@Tag("long")
 class OpenSearchTest {
 
   private static final Path CONFIG = Millrace.libraries().resolveSibling("config/elastic");

@@ -11,14 +11,12 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Runs the test of the Spring Boot application in `clients/spring`, with the command and the
 /// dependency of the manual. That installs this tree into the local Maven repository, unless
 /// `-Dacceptance.installed=true` says that it is there.
-@Tag("long")
 @OnlyMillrace
 class SpringKafkaTest {
 

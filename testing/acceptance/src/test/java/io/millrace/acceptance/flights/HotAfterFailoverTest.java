@@ -10,13 +10,11 @@ import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Suite;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A new leader has counted nothing. That must not make the other leaders' partitions hot.
 @OnlyMillrace
-@Tag("long")
 class HotAfterFailoverTest {
   private static final String TOPIC = "flights";
   private static final String TRUE_SHARE = "Partition 1 takes 28 % where 17 % would be even";

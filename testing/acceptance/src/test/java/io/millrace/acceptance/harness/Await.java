@@ -15,6 +15,9 @@ public final class Await {
 
   private static final Duration BETWEEN_PROBES = Duration.ofMillis(20);
 
+  /// Probes cost CPU time that the nodes need, so their pause grows with the wait, up to this.
+  private static final Duration MAX_BACKOFF = Duration.ofMillis(200);
+
   private Await() {}
 
   /// Asks until the answer satisfies the condition, for at most [#PATIENCE], and returns that
@@ -37,7 +40,7 @@ public final class Await {
       Duration pause,
       Callable<T> probe,
       Predicate<? super T> condition) {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long start = System.nanoTime();
     while (true) {
       Exception failure = null;
       @Nullable T seen = null;
@@ -53,11 +56,13 @@ public final class Await {
       } catch (Exception e) {
         failure = e;
       }
-      if (System.nanoTime() > deadline) {
+      long waitedNanos = System.nanoTime() - start;
+      if (waitedNanos > patience.toNanos()) {
         throw new AssertionError(
             "not within " + patience.toSeconds() + " s: " + what + "; last seen: " + seen, failure);
       }
-      LockSupport.parkNanos(pause.toNanos());
+      long backoffNanos = Math.min(waitedNanos / 10, MAX_BACKOFF.toNanos());
+      LockSupport.parkNanos(Math.max(pause.toNanos(), backoffNanos));
     }
   }
 

@@ -28,12 +28,10 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Both exporters, many scrapers and client telemetry together fit a 128 MB heap.
 @OnlyMillrace
-@Tag("long")
 class MonitoringMemoryTest {
 
   private static final int PARTITIONS = 7_000;

@@ -30,13 +30,11 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.SaslAuthenticateRequest;
 import org.apache.kafka.common.requests.SaslHandshakeRequest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Hundreds of connections that do not sign in, at a node with little memory: the clients that have
 /// signed in do not notice, and the strangers are gone after their time.
 @OnlyMillrace
-@Tag("long")
 class StrangersTest {
   private static final int OF_EACH_KIND = 250;
 

@@ -17,7 +17,6 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the commands and client settings of the manual's recipe.
@@ -43,7 +42,6 @@ class ActiveActiveTest {
   }
 
   @Test
-  @Tag("long")
   void withThreeBrokersTlsAndAcls() {
     run(3, true);
   }

@@ -19,13 +19,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the commerce example's recipe for two regions, one of which is killed and returns.
 @Exclusive
 @OnlyMillrace
-@Tag("long")
 class CommerceRegionsTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String PAID = "status <> 'DECLINED'";

@@ -13,13 +13,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Each mistake is refused with its reason, or loses nothing.
 @OnlyMillrace
-@Tag("long")
 class OperatorMistakesTest {
   @AutoClose private static final LinkedNode EAST = new LinkedNode();
   @AutoClose private static final LinkedNode WEST = new LinkedNode();

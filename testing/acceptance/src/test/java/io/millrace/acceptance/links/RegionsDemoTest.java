@@ -9,11 +9,9 @@ import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import java.io.IOException;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @OnlyMillrace
-@Tag("long")
 class RegionsDemoTest {
   @Test
   void accountsForEveryAcknowledgedRecord() throws IOException {

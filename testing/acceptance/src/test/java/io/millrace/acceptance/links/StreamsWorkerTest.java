@@ -17,13 +17,11 @@ import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka Streams as a worker, in a system that begins with a topic without a prefix.
 @OnlyMillrace
-@Tag("long")
 class StreamsWorkerTest {
   private static final String PATTERN = "^((eu|us|ap)[.])?orders$";
   private static final String HELD = "held-0";

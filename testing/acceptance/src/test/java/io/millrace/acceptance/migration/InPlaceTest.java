@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.Producer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,7 +35,6 @@ class InPlaceTest {
     }
   }
 
-  @Tag("long")
   @ParameterizedTest
   @CsvSource({"KAFKA,KILLED", "KAFKA_4_3,CLEAN"})
   void eachVersionAlsoSurvivesTheOtherEnding(Software kafka, Ending ending) {

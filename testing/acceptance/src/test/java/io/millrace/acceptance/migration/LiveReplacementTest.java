@@ -10,13 +10,11 @@ import io.millrace.acceptance.rolling.RollingCluster;
 import io.millrace.acceptance.rolling.Software;
 import java.io.IOException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Replaces a running Kafka cluster node by node, and goes back. Brokers go first both times, so
 /// each kind of broker also runs under the other kind of controller.
 @OnlyMillrace
-@Tag("long")
 class LiveReplacementTest {
 
   @Test

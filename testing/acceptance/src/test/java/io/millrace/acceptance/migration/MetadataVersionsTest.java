@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.LogDirDescription;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Directories of the metadata versions between the oldest and the newest that Kafka knows, with
 /// snapshots in the metadata log.
 @OnlyMillrace
-@Tag("long")
 class MetadataVersionsTest {
 
   /// The oldest one, in a static quorum as all were then: used by Kafka, then by Millrace, whose

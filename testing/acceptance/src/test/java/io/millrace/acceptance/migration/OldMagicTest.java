@@ -23,13 +23,11 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Segments that brokers of long ago wrote, with message sets of magic 0 and 1, plain and
 /// compressed: served as Kafka 4.3 serves them.
 @OnlyMillrace
-@Tag("long")
 class OldMagicTest {
 
   @Test

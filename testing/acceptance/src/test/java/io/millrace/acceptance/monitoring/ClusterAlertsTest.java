@@ -27,7 +27,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -89,7 +88,6 @@ class ClusterAlertsTest {
 
   @Test
   @Order(3)
-  @Tag("long")
   void aQueueLosesItsWorkersAndThenItsRecords() {
     String topic = queue(1);
     try (ShareConsumer<String, String> worker = worker(topic)) {
@@ -113,7 +111,6 @@ class ClusterAlertsTest {
 
   @Test
   @Order(4)
-  @Tag("long")
   void aDeadLetterThatCannotBeStoredBlocksItsQueue() {
     CLUSTER.millrace(
         "topic", "create", "dlq.jobs", "-c", "errors.deadletterqueue.group.enable=true");
@@ -147,7 +144,6 @@ class ClusterAlertsTest {
 
   @Test
   @Order(6)
-  @Tag("long")
   void anEmptyReplicaIsElected() {
     var lost = new TopicPartition("single", 0);
     var reassignments =

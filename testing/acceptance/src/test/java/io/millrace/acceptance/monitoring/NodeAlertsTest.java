@@ -22,13 +22,11 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The alerts on a node's disks, limits, remote storage and links.
 @OnlyMillrace
-@Tag("long")
 class NodeAlertsTest {
   private final int metricsPort = FreePorts.chooseOne();
   private final String metrics = "127.0.0.1:" + metricsPort;

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -71,7 +70,6 @@ class ServiceAlertsTest {
 
   @Test
   @Order(2)
-  @Tag("long")
   void aRollingRestartPagesNobody() throws IOException {
     for (int node = 1; node <= 3; node++) {
       CLUSTER.millrace("health", "--safe-to-stop", "" + node, "--wait", "60");
@@ -99,7 +97,6 @@ class ServiceAlertsTest {
 
   @Test
   @Order(4)
-  @Tag("long")
   void anUnreachableAdvertisedAddressPages() throws IOException {
     Path file = CLUSTER.directory().resolve("node-3.properties");
     String closedPort = "advertised.listeners=PLAINTEXT://127.0.0.1:" + FreePorts.chooseOne();

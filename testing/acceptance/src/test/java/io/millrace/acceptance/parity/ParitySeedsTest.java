@@ -2,6 +2,7 @@ package io.millrace.acceptance.parity;
 
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.Suite;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -14,10 +15,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// `-Pparity`: the seeds of `parity.seeds`, such as `7` or `1-50,77`, judged by counts and by time.
+@Exclusive
 @Tag("parity")
 class ParitySeedsTest {
   /// The multiples of this number run on Kafka even if the verdict does not need that.
   private static final int SAMPLE = Integer.getInteger("parity.sample", 10);
+
+  /// CI's slices compare only counts.
+  private static final boolean TIMED =
+      Boolean.parseBoolean(System.getProperty("parity.timed", "true"));
 
   private static final ExecutorService RUNNERS =
       Executors.newFixedThreadPool(
@@ -47,7 +53,7 @@ class ParitySeedsTest {
   private static void compare(long seed) {
     var comparison = new Comparison(seed);
     try {
-      comparison.requireParity(true, seed % SAMPLE == 0);
+      comparison.requireParity(TIMED, seed % SAMPLE == 0);
     } finally {
       synchronized (KAFKA) {
         comparison.addFirstRunsTo(KAFKA, MILLRACE);

@@ -29,7 +29,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.internals.Topic;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -156,7 +155,6 @@ class QueueClusterTest {
 
   /// Each node is killed once, so every leader and both coordinators fail over.
   @Test
-  @Tag("long")
   void noJobIsLostOrRepeatedAfterItsAcceptWhenNodesAndWorkersAreKilled() {
     String letters = replicated(Suite.unique("dlq.jobs"), 1, LETTER_TOPIC);
     JobQueue queue =

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -44,7 +43,6 @@ class CommandLineTest {
         .containsSubsequence(Files.readAllLines(release.file("commands.txt")));
   }
 
-  @Tag("long")
   @ParameterizedTest
   @MethodSource("io.millrace.acceptance.releases.Release#earlier")
   void goesOnToAnswerWhatItAnswered(Release release) throws IOException {

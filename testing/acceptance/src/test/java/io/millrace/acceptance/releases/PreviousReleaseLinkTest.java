@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Nodes of earlier releases, linked with a node of today's build.
 @OnlyMillrace
-@Tag("long")
 class PreviousReleaseLinkTest {
   private static final Release WITHOUT_LINKS = Release.of("8f32e8e5");
   private static final String SOURCE_ID = "MkU3OEVBNTcwNTJENDM2Qg";

@@ -12,7 +12,6 @@ import io.millrace.acceptance.rolling.Software;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,7 +26,6 @@ class RollingUpgradeTest {
   }
 
   /// Each release takes two minutes.
-  @Tag("long")
   @ParameterizedTest
   @MethodSource("io.millrace.acceptance.releases.Release#all")
   void upgradesAndRollsBackUnderLoad(Release release) throws IOException {

@@ -7,13 +7,11 @@ import io.millrace.acceptance.ecosystem.DatabaseServer;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import java.io.IOException;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Today's worker resumes the [Captures] of each release.
 @OnlyMillrace
-@Tag("long")
 class StoredCapturesTest {
   static Stream<Release> releases() {
     return Release.having(Captures.FILE);

@@ -21,7 +21,6 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.EndTxnRequest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,7 +44,6 @@ class StoredDataTest {
     threeNodesServeWhatTheyHeldAndAgree(Release.latest());
   }
 
-  @Tag("long")
   @ParameterizedTest
   @MethodSource("io.millrace.acceptance.releases.Release#earlier")
   void threeNodesServeWhatTheyHeldAndAgree(Release release) throws IOException {

@@ -3,6 +3,6 @@
 ///
 /// [Recording][io.millrace.acceptance.releases.Recording] writes a commit's files below
 /// `src/test/resources/releases/`, with that commit's own distribution. The tests of this package
-/// then run for every commit that has files there, some of them only with `-Plong`.
+/// then run for every commit that has files there.
 @org.jspecify.annotations.NullMarked
 package io.millrace.acceptance.releases;

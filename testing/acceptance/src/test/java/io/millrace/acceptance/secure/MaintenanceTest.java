@@ -10,12 +10,10 @@ import io.millrace.acceptance.harness.Program;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the manual's recipes for clusters of `cluster init`.
 @OnlyMillrace
-@Tag("long")
 class MaintenanceTest {
   private static final String HEALTH = "millrace health --wait 300 --strict --profile ";
   private static final String SHOP =

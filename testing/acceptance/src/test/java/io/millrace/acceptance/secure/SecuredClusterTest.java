@@ -26,13 +26,11 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Three nodes that begin without any protection. While clients write, one node after the other is
 /// moved to mutual TLS and SCRAM, and then gets a new certificate.
 @OnlyMillrace
-@Tag("long")
 class SecuredClusterTest {
 
   private static final String TOPIC = "letters";

@@ -14,7 +14,6 @@ import java.util.List;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A broker rebuilds `__remote_log_metadata` from the store.
@@ -33,7 +32,6 @@ class LostCatalogTest {
   }
 
   @Test
-  @Tag("long")
   void recordsStayReadableWhenTheCatalogIsTrimmedOrLost() {
     node =
         store.start(
@@ -64,7 +62,6 @@ class LostCatalogTest {
   }
 
   @Test
-  @Tag("long")
   void withoutCatalogAndManifestNothingIsGivenUp() throws IOException {
     node = store.start();
     cluster = node.cluster();

@@ -18,12 +18,10 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Follows "Missing keys" in `docs/operate/tiered-storage.md`.
 @OnlyMillrace
-@Tag("long")
 class MissingKeysTest {
   private static final Map<String, String> SETTINGS =
       Map.of(

@@ -15,12 +15,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Restores beside a cluster that is still running.
 @OnlyMillrace
-@Tag("long")
 class OwnershipTest {
 
   private final SharedStore store = new SharedStore();

@@ -6,14 +6,12 @@ import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Apache Kafka and Millrace take turns on one directory, with the same plugin and the same
 /// properties.
 @OnlyMillrace
-@Tag("long")
 class PluginTest {
   @Test
   void eachReadsWhatTheOtherHasTiered(@TempDir Path remote) {

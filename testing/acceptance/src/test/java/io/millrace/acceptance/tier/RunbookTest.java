@@ -25,7 +25,6 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the commands of docs/operate/recovery.md, with the test's paths and addresses.
@@ -78,7 +77,6 @@ class RunbookTest {
   }
 
   @Test
-  @Tag("long")
   void everythingIsLostButTheBucket() throws IOException {
     Path keys = Files.writeString(scratch.resolve("keys"), "Q".repeat(43) + "=\n");
     String[] settings = {

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -86,7 +85,6 @@ class S3Test {
   }
 
   @Test
-  @Tag("long")
   void leadersDieBetweenUploadCommitAndDeletion() {
     TieredTopic topic = new TieredTopic(clients, 3);
     topic.write();
@@ -111,7 +109,6 @@ class S3Test {
   }
 
   @Test
-  @Tag("long")
   void aLostClusterComesBackFromItsEncryptedBucket() throws IOException {
     Path keys = Files.writeString(directory.resolve("keys"), "Q".repeat(43) + "=\n");
     String[] settings =

@@ -30,7 +30,6 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -74,7 +73,6 @@ class TopicLifeTest {
   }
 
   @Test
-  @Tag("long")
   void aShareGroupReadsCommittedRecordsFromTheStore() {
     TieredTopic topic = offloaded(3);
     JobQueue queue = JobQueue.on(clients, topic.name, "share.isolation.level=read_committed");
@@ -86,7 +84,6 @@ class TopicLifeTest {
   }
 
   @Test
-  @Tag("long")
   void offsetsAreFoundOnBothSidesAndRetentionCountsBoth() {
     TieredTopic topic = offloaded(3);
     long local = topic.offset(OffsetSpec.earliestLocal());
@@ -152,7 +149,6 @@ class TopicLifeTest {
   }
 
   @Test
-  @Tag("long")
   void rotIsRepairedFromTheStoreWhereNoReplicaHasTheBytes() throws IOException {
     TieredTopic topic = new TieredTopic(clients, 1);
     set(topic.name, "local.retention.bytes", "-2");
@@ -217,7 +213,6 @@ class TopicLifeTest {
   }
 
   @Test
-  @Tag("long")
   void tieringIsSwitchedOffAndOnAgain() {
     TieredTopic topic = offloaded(3);
     long local = topic.offset(OffsetSpec.earliestLocal());

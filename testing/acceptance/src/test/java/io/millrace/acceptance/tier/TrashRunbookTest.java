@@ -20,7 +20,6 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the commands of the trash's runbooks in `docs/operate/recovery.md`.
@@ -81,7 +80,6 @@ class TrashRunbookTest {
   }
 
   @Test
-  @Tag("long")
   void kafkaOpensADirectoryWithATrashAndLeavesItIntact() {
     try (var node =
         new NodeInPlace(1).with("auto.create.topics.enable", "false").formattedByKafka()) {

@@ -6,12 +6,10 @@ import io.millrace.acceptance.harness.Broker;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The tools of Kafka 4.3, as somebody has them who upgrades the brokers first.
-@Tag("long")
 class ToolsOfTheReleaseBeforeTest {
   @RegisterExtension static final Broker broker = Broker.judged();
 

@@ -3,6 +3,7 @@ package io.millrace.acceptance.year;
 import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// `-Pyear`: the seeds of `year.seeds`, such as `7` or `1-10,17`, one at a time.
+@Exclusive
 @Tag("year")
 @OnlyMillrace
 class YearTest {

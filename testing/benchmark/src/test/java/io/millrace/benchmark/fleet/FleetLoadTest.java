@@ -11,11 +11,9 @@ import io.millrace.benchmark.row.Trial;
 import io.millrace.toolkit.load.client.LoadShape;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
 class FleetLoadTest {
   @Test
   void everyRecordOfTheFleetPassesThroughTheFloor(@TempDir Path directory) throws IOException {

@@ -12,11 +12,9 @@ import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
 class FloorClusterTest {
   @Test
   void aConsumerClosesWhileItsFetchWaits(@TempDir Path directory) throws IOException {

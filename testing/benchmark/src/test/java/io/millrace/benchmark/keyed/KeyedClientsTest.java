@@ -11,11 +11,9 @@ import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
 class KeyedClientsTest {
   @Test
   void eachGroupReadsEveryRecordFromTheFloorOverTls(@TempDir Path directory) throws IOException {

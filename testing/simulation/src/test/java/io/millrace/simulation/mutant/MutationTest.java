@@ -4,26 +4,22 @@ import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.RunResult;
-import io.millrace.simulation.program.Program;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The simulator bites: every planted bug is caught, by an invariant that is meant for it, within
-/// [Mutant#MOST_SEEDS] seeds; and the seed that catches it passes where no bug is awake.
-///
-/// CI tries a few. The profile `mutants` tries all, or with `-Dsimulation.mutant=PATTERN` those
-/// whose name has a match of the regular expression. The profile also runs each [RandomSearch].
-@Tag("slow")
+/// The simulator finds every planted bug, by an invariant that is meant for it, within
+/// [Mutant#MOST_SEEDS] seeds. `-Dsimulation.mutant=REGEX` selects bugs by name.
 class MutationTest {
 
   private static final List<Mutant> ALL = Mutants.all();
@@ -35,78 +31,60 @@ class MutationTest {
           Garden.SCENE + "RestoreScenes.",
           Edit.in("replication.partition.Reads", "refuseEmptyRepair").isEmpty());
 
-  private static final Garden GARDEN =
+  static final Garden GARDEN =
       new Garden(Stream.concat(ALL.stream(), Stream.of(RELEASED_FOLLOWER)).toList());
 
-  private static final int MAX_PROGRAMS = Integer.getInteger("simulation.programs", 40);
+  /// The failed runs of each bug, of which the last one found it.
+  private static final Map<Mutant, List<RunResult>> FAILURES = new HashMap<>();
 
   static List<Mutant> chosen() {
-    String pattern = System.getProperty("simulation.mutant");
-    if (pattern != null) {
-      Predicate<String> isMeant = Pattern.compile(pattern).asPredicate();
-      return ALL.stream().filter(mutant -> isMeant.test(mutant.name())).toList();
-    }
-    return Boolean.getBoolean("simulation.mutants") ? ALL : Mutants.few();
+    Pattern selected = Pattern.compile(System.getProperty("simulation.mutant", ""));
+    return ALL.stream().filter(mutant -> selected.matcher(mutant.name()).find()).toList();
+  }
+
+  /// The tests of the scenes run the others without a bug.
+  static Stream<Mutant> seeded() {
+    return chosen().stream().filter(mutant -> !mutant.isScene());
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("chosen")
   void isCaught(Mutant mutant) {
+    RunResult result = FAILURES.computeIfAbsent(mutant, MutationTest::search).getLast();
+    System.out.printf("%s | %s | %d%n", mutant, result.failureKind(), result.seed());
+  }
+
+  @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+  @MethodSource("seeded")
+  void itsFailedSeedsPassWithoutTheBug(Mutant mutant) {
+    for (RunResult failed : FAILURES.computeIfAbsent(mutant, MutationTest::search)) {
+      assertPassesWithoutBug(failed.seed(), mutant.scenario());
+    }
+  }
+
+  private static List<RunResult> search(Mutant mutant) {
+    List<RunResult> failures = new ArrayList<>();
     StringBuilder tried = new StringBuilder();
     for (long seed : mutant.seeds()) {
       RunResult result = GARDEN.run(mutant, seed);
       tried.append(result.summary()).append('\n');
       if (result.failed()) {
-        // In CI, the tests of the scenes run them without a bug.
-        if (!mutant.isScene() || isExhaustive()) {
-          assertPassesWithoutBug(seed, mutant.scenario());
-        }
+        failures.add(result);
         // In another schedule, another invariant may be the first to fail.
         if (mutant.explains(result.failure())) {
-          System.out.printf("%s | %s | %d%n", mutant, result.failureKind(), seed);
-          return;
+          return failures;
         }
       }
     }
-    assertThat(tried)
-        .as("seeds in which %s did not find '%s'", mutant.caughtBy(), mutant)
-        .isEmpty();
+    throw new AssertionError(
+        "%s did not find '%s' in these seeds:%n%s".formatted(mutant.caughtBy(), mutant, tried));
   }
 
-  private static boolean isExhaustive() {
-    return Boolean.getBoolean("simulation.mutants")
-        || System.getProperty("simulation.mutant") != null;
-  }
-
-  private static void assertPassesWithoutBug(long seed, String scenario) {
+  static void assertPassesWithoutBug(long seed, String scenario) {
     RunResult sound = GARDEN.sound(seed, scenario);
     assertThat(sound.failed())
         .as(() -> String.join("\n", sound.story()) + "\n" + sound.summary())
         .isFalse();
-  }
-
-  static Stream<RandomSearch> searches() {
-    return RandomSearch.ALL.stream()
-        .filter(it -> chosen().contains(it.mutant()) && Boolean.getBoolean("simulation.mutants"));
-  }
-
-  @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-  @MethodSource("searches")
-  void aRandomProgramFinds(RandomSearch search) {
-    int runs = 0;
-    for (var programs = search.programs().limit(MAX_PROGRAMS).iterator(); programs.hasNext(); ) {
-      Program program = programs.next();
-      runs++;
-      RunResult result = GARDEN.run(search.mutant(), program.seed(), program.toString());
-      if (result.failed()) {
-        assertPassesWithoutBug(program.seed(), program.toString());
-        System.out.printf(
-            "%s | %s | run %d | seed %d%n",
-            search.bug(), result.failureKind(), runs, program.seed());
-        return;
-      }
-    }
-    throw new AssertionError(runs + " random programs did not find " + search);
   }
 
   /// Else a change of the code has taken its place away, and it would sleep for ever.

@@ -12,13 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Warnings that take minutes, on a node that nobody asks meanwhile.
 @ExtendWith(InRunLoader.class)
-@Tag("slow")
 class ApplicationWarningsTest {
   private LinkedClusters clusters;
   private Site site;

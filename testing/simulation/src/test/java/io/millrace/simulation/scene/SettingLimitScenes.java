@@ -48,7 +48,7 @@ public final class SettingLimitScenes {
 
   private SettingLimitScenes() {}
 
-  /// Only these can overflow as nanoseconds, so CI runs them, and `-Plong` the others.
+  /// Only these can overflow as nanoseconds, so the check runs them, and a slice the others.
   public static void longDurationsOfNodesMeanNever() {
     checkHighest(nodeSettings().stream().filter(SettingRange::isLongDuration).toList());
   }

@@ -9,10 +9,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
 import org.assertj.core.data.Percentage;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class WorkCountsTest {
 
   private static final Path BOUNDS = Path.of("src/test/resources/work-counts.properties");
@@ -54,7 +52,6 @@ class WorkCountsTest {
 
   /// Longer than the intervals of retention, offset expiry and idle connections.
   @Test
-  @Tag("long")
   void replicationAndRareTimersAddNoOtherLongTask() throws Exception {
     assertShortTasks(CountingJvm.run(LongestTaskLoad.class, "3", "PT11M"));
   }
@@ -76,7 +73,6 @@ class WorkCountsTest {
   }
 
   @Test
-  @Tag("long")
   void noRequestCostsMoreWithTenThousandClientsAndPartitions() throws Exception {
     assertNoGrowthUpTo("10000");
   }
@@ -99,7 +95,6 @@ class WorkCountsTest {
   }
 
   @Test
-  @Tag("long")
   void replicationStillBatchesUnderTheFullLoadOfALargeCluster() throws Exception {
     Map<String, Double> small = CountingJvm.run(FullLoad.class, "12");
     Map<String, Double> large = CountingJvm.run(FullLoad.class, "78");

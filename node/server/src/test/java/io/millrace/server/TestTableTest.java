@@ -1,0 +1,154 @@
+package io.millrace.server;
+
+import static java.util.stream.Collectors.toMap;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.selection.TestTable;
+import io.millrace.selection.TestTable.Row;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// Every test runs in the check or in a slice, and the recorded durations fit the limits of CI.
+class TestTableTest {
+  private static final Path ROOT = Path.of("../..");
+  private static final TestTable TABLE = TestTable.read(ROOT.resolve(".ci/tests.tsv"));
+  private static final Pattern TEST_METHOD =
+      Pattern.compile("(?m)^ +@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b");
+  private static final Pattern RUNS_ALONE = Pattern.compile("(?m)^@(Exclusive|WithPodman)\\b");
+
+  /// The soak, and the tool that records a release.
+  private static final Set<String> MANUAL =
+      Set.of("acceptance.soak.SoakTest", "acceptance.releases.Recording");
+
+  /// The limits are in the table's seconds, for two tests at a time. `CONTRIBUTING.md` relates them
+  /// to the minutes that a run may take.
+  private static final int MAX_VERIFY_SECONDS = 330;
+
+  private static final int MAX_CHECK_SECONDS = 780;
+  private static final int MAX_SLICE_SECONDS = 1_200;
+
+  /// By class name, as the table writes it.
+  private static final Map<String, String> SOURCES = new TreeMap<>();
+
+  @BeforeAll
+  static void readTestSources() throws IOException {
+    var modules = Pattern.compile("<module>(.*)</module>");
+    for (var module :
+        modules.matcher(Files.readString(ROOT.resolve("pom.xml"))).results().toList()) {
+      Path folder = ROOT.resolve(module.group(1)).resolve("src/test/java");
+      if (Files.exists(folder)) {
+        try (Stream<Path> files = Files.walk(folder)) {
+          for (Path file : files.filter(it -> it.toString().endsWith(".java")).toList()) {
+            String name = folder.relativize(file).toString().replace('/', '.');
+            SOURCES.put(name.replaceAll("^io\\.millrace\\.|\\.java$", ""), Files.readString(file));
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void everyAcceptanceTestHasARow() {
+    List<String> listed = TABLE.rows().stream().map(Row::test).toList();
+
+    assertThat(testClasses().filter(it -> it.startsWith("acceptance.") && !listed.contains(it)))
+        .as("classes that need a row in .ci/tests.tsv")
+        .isEmpty();
+  }
+
+  @Test
+  void everyRowNamesATest() {
+    assertThat(TABLE.rows()).map(Row::test).filteredOn(it -> !exists(it)).isEmpty();
+  }
+
+  @Test
+  void onlyTheSoakIsOutsideCi() {
+    assertThat(TABLE.rows())
+        .filteredOn(row -> row.part().equals("manual"))
+        .map(Row::test)
+        .hasSameElementsAs(MANUAL);
+    assertThat(testClasses().filter(it -> !it.endsWith("Test") && !MANUAL.contains(it)))
+        .as("Maven runs only classes whose names end with Test")
+        .isEmpty();
+    assertThat(testClasses().filter(it -> SOURCES.get(it).matches("(?s).*\\n *@Disabled\\b.*")))
+        .as("disabled tests")
+        .isEmpty();
+  }
+
+  @Test
+  void theRecordedDurationsFitTheLimits() {
+    assertThat(seconds("verify")).as("mvn verify").isLessThan(MAX_VERIFY_SECONDS);
+    assertThat(seconds("verify") + seconds("check")).as(".ci/check").isLessThan(MAX_CHECK_SECONDS);
+    assertThat(
+            TestTable.SLICES.stream().collect(toMap(it -> it, it -> seconds(it) + seconds("each"))))
+        .allSatisfy((_, seconds) -> assertThat(seconds).isLessThan(MAX_SLICE_SECONDS));
+  }
+
+  @Test
+  void everyTestThatTheManualCitesRunsInCi() throws IOException {
+    List<String> inCi = testClasses().filter(it -> !MANUAL.contains(it)).toList();
+    List<String> unknown = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+      for (Path page : files.filter(it -> it.toString().endsWith(".md")).toList()) {
+        Pattern.compile("`(([A-Z]\\w*Test)(#\\w+)?)`")
+            .matcher(Files.readString(page))
+            .results()
+            .filter(cited ->
+                inCi.stream()
+                    .filter(it -> it.endsWith("." + cited.group(2)))
+                    .noneMatch(it -> exists(it.replaceFirst("\\w+$", cited.group(1)))))
+            .forEach(cited -> unknown.add(page.getFileName() + ": " + cited.group(1)));
+      }
+    }
+    assertThat(unknown).isEmpty();
+  }
+
+  @Test
+  void aMethodsRowOverridesThatOfItsClassAndAnUnlistedTestRunsInEveryBuild() {
+    var table = new TestTable(List.of("# a comment", "check\t1.5\ta.BTest", "3\t9\ta.BTest#long"));
+
+    assertThat(table.rowsOf("io.millrace.a.BTest", "long")).map(Row::part).containsExactly("3");
+    assertThat(table.rowsOf("io.millrace.a.BTest$Nested", "other"))
+        .containsExactly(new Row("check", 1.5, "a.BTest"));
+    assertThat(table.rowsOf("io.millrace.a.NewTest", "any"))
+        .map(Row::part)
+        .containsExactly("verify");
+    assertThatThrownBy(() -> new TestTable(List.of("7\t1\ta.BTest")))
+        .hasMessageContaining("a.BTest");
+  }
+
+  private static Stream<String> testClasses() {
+    return SOURCES.entrySet().stream()
+        .filter(it -> TEST_METHOD.matcher(it.getValue()).find())
+        .filter(it -> !it.getValue().matches("(?s).*\\n(public )?(abstract class|interface) .*"))
+        .map(Map.Entry::getKey);
+  }
+
+  private static boolean exists(String test) {
+    String[] name = test.split("#", 2);
+    String source = SOURCES.get(name[0]);
+    return source != null && (name.length == 1 || source.contains(" " + name[1] + "("));
+  }
+
+  private static double seconds(String part) {
+    return TABLE.rows().stream()
+        .filter(row -> row.part().equals(part))
+        .mapToDouble(row -> row.seconds() / (runsAlone(row) ? 1 : 2))
+        .sum();
+  }
+
+  private static boolean runsAlone(Row row) {
+    return RUNS_ALONE.matcher(SOURCES.getOrDefault(row.test().split("#", 2)[0], "")).find();
+  }
+}
