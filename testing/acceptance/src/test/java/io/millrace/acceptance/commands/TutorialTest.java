@@ -21,16 +21,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs the commands of `docs/start/tutorial.md` and checks the output that it shows. Only the
-/// ports and the directory are replaced.
+/// Runs the commands of `docs/start/tutorial.md` and `docs/design.md`, and checks the output that
+/// they show. Only the ports and the directory are replaced.
 @OnlyMillrace
 class TutorialTest {
   private static final Pattern STEP = Pattern.compile("(?m)^\\$ (.+)\n((?:[^$`\n].*\n)*)");
   private static final Pattern COMMAND =
       Pattern.compile(
-          "(?:printf '(?<input>[^']*)' \\| )?millrace (?<words>[\\w ./:={}-]+?)(?: +# exits with (?<status>\\d))?");
+          "(?:printf '(?<input>[^']*)' \\| )?millrace (?<words>[\\w ./:={},%-]+?)(?: +# exits with (?<status>\\d))?");
   private static final String EXPORT = "export MILLRACE_BOOTSTRAP=";
 
   private final Path directory = Suite.scratchDirectory("tutorial");
@@ -42,10 +43,11 @@ class TutorialTest {
     Suite.delete(directory);
   }
 
-  @Test
-  void eachCommandPrintsWhatTheTutorialShows() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"start/tutorial.md", "design.md"})
+  void eachCommandPrintsWhatThePageShows(String path) throws IOException {
     String page =
-        Files.readString(Suite.basedir().resolve("../../docs/start/tutorial.md"))
+        Files.readString(Suite.basedir().resolve("../../docs/" + path))
             .replace("19092", ports.getFirst().toString())
             .replace("1939{id}", "0");
     List<MatchResult> steps = STEP.matcher(page).results().toList();
@@ -85,7 +87,9 @@ class TutorialTest {
     String status = command.group("status");
     List<String> words =
         Stream.of(command.group("words").split(" +"))
-            .map(word -> word.equals("tutorial") ? directory.toString() : word)
+            .map(word ->
+                word.replaceFirst(
+                    "^(tutorial|design)(?=/|$)", Matcher.quoteReplacement(directory.toString())))
             .toList();
     Program.Ended ended = commands.run(words, input == null ? "" : input.translateEscapes());
     assertThat(ended.exitCode())

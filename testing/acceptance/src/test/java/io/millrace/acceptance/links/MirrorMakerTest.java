@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.ManualPage;
 import io.millrace.acceptance.harness.NodeInPlace;
 import io.millrace.acceptance.harness.NodeInPlace.Software;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -15,25 +16,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's MirrorMaker 2 copies from Apache Kafka to Millrace and from Millrace to Apache Kafka.
 @OnlyMillrace
-@Tag("long")
 class MirrorMakerTest {
   /// MirrorMaker has at most ten offset syncs in flight, and translates further offsets inexactly.
   private static final int RECORDS = 8;
 
+  /// Added to the manual's file, for single nodes and short waits.
   private static final String PROPERTIES =
       """
-      clusters=kafka,millrace
-      kafka.bootstrap.servers=%s
-      millrace.bootstrap.servers=%s
-      kafka->millrace.enabled=true
-      millrace->kafka.enabled=true
-      sync.group.offsets.enabled=true
       sync.group.offsets.interval.seconds=1
       emit.checkpoints.interval.seconds=1
       offset.lag.max=0
@@ -62,7 +56,12 @@ class MirrorMakerTest {
       Path file =
           Files.writeString(
               directory.resolve("mm2.properties"),
-              PROPERTIES.formatted(kafka.bootstrap(), millrace.bootstrap()));
+              new ManualPage("operate/regions.md")
+                      .blocks("properties")
+                      .getLast()
+                      .replace("eu-broker:9092", kafka.bootstrap())
+                      .replace("us-broker:9092", millrace.bootstrap())
+                  + PROPERTIES);
 
       try (var mirrorMaker =
           Program.ofJava(
@@ -71,8 +70,8 @@ class MirrorMakerTest {
                   file.toString())
               .start()) {
         try {
-          awaitCopy(kafka.clients(), orders, millrace.clients(), "kafka." + orders);
-          awaitCopy(millrace.clients(), payments, kafka.clients(), "millrace." + payments);
+          awaitCopy(kafka.clients(), orders, millrace.clients(), "eu." + orders);
+          awaitCopy(millrace.clients(), payments, kafka.clients(), "us." + payments);
         } catch (AssertionError e) {
           throw new AssertionError("MirrorMaker's output:\n" + mirrorMaker.err(), e);
         }
