@@ -4,10 +4,15 @@ import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.cluster.ClusterState;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.fault.StoredLogs;
+import io.millrace.simulation.model.ClientHistory;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /// The end of a failed run's timeline: what broke, and the logs and epochs of every node at that
@@ -32,10 +37,22 @@ final class FailureStory {
   }
 
   /// Begins with the name of the invariant, or of the exception at the root.
-  static String reason(Throwable thrown) {
+  static String reason(Throwable thrown, List<SimulatedNode> nodes) {
     Throwable root = root(thrown);
-    return (root instanceof InvariantBroken ? "" : root.getClass().getSimpleName() + ": ")
-        + root.getMessage();
+    return root instanceof InvariantBroken broken
+        ? broken.getMessage()
+            + firstMissing(broken, nodes).map("; the first missing record is "::concat).orElse("")
+        : root.getClass().getSimpleName() + ": " + root.getMessage();
+  }
+
+  /// Its value, as another replica has it.
+  private static Optional<String> firstMissing(InvariantBroken broken, List<SimulatedNode> nodes) {
+    return nodes.stream()
+        .flatMap(
+            node -> StoredLogs.records(node, String.valueOf(broken.partition())::equals).stream())
+        .filter(it -> it.offset() >= broken.missingFrom() && it.hasKey())
+        .min(Comparator.comparingLong(Record::offset))
+        .flatMap(it -> ClientHistory.valueIn(ClientHistory.valueOf(it)));
   }
 
   /// Each cause, with its first frames in Millrace.

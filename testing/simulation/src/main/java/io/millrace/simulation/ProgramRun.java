@@ -92,9 +92,7 @@ final class ProgramRun {
       return run.report(null);
     } catch (AssertionError | RuntimeException e) {
 
-      List<SimulatedNode> nodes =
-          run.clusters.values().stream().flatMap(it -> it.cluster.nodes().stream()).toList();
-      FailureStory.tell(e, nodes, run.timeline);
+      FailureStory.tell(e, run.nodes(), run.timeline);
       return run.report(e);
     }
   }
@@ -169,6 +167,10 @@ final class ProgramRun {
     clusters.values().forEach(phase);
   }
 
+  private List<SimulatedNode> nodes() {
+    return clusters.values().stream().flatMap(it -> it.cluster.nodes().stream()).toList();
+  }
+
   private ClusterRun first() {
     return clusters.values().iterator().next();
   }
@@ -210,7 +212,7 @@ final class ProgramRun {
     if (followed != null) {
       story.addAll(followed.lines());
     }
-    String reason = failure == null ? "" : FailureStory.reason(failure);
+    String reason = failure == null ? "" : FailureStory.reason(failure, nodes());
     return new RunResult(
         program.seed(),
         source,

@@ -22,10 +22,10 @@ public final class ScenarioMatrix {
   private static final int SEEDS_PER_WORKLOAD_RUN = 4;
   private static final int SEEDS_PER_STORM_RUN = 3;
   private static final int SEEDS_PER_REPAIR_RUN = 8;
-  private static final int SEEDS_PER_LONG_RUN = 3;
+  private static final int SEEDS_PER_LONG_RUN = 4;
 
   /// Makes that choice independent of the scenario.
-  private static final long SALT = 110;
+  private static final long SALT = 17;
 
   /// These stop brokers, disks and the active controller, some for longer than a repair's
   /// countdown.
@@ -68,7 +68,7 @@ public final class ScenarioMatrix {
     secondsVary = !given.has("seconds");
   }
 
-  /// The scenario or the program of a seed. Without options, two seeds in three get a short
+  /// The scenario or the program of a seed. Without options, three seeds in four get a short
   /// program, which is about half of the time.
   public String source(long seed) {
     return options.isBlank() && isShort(seed)

@@ -45,15 +45,16 @@ final class LeaderCandidateCompleteness {
           && !hasRestoredEligibility(node, replica)
           && !wouldContinueAfterStore(replica, led)) {
         throw new InvariantBroken(
-            LeaderCandidateCompleteness.class,
-            String.format(
-                "%s may come to lead and ends at %d, the high watermark of %s at %s is %d: %s",
-                node.name(),
-                replica.logEndOffset(),
-                led.topicPartition(),
-                leader.name(),
-                led.highWatermark(),
-                state));
+                LeaderCandidateCompleteness.class,
+                String.format(
+                    "%s may come to lead and ends at %d, the high watermark of %s at %s is %d: %s",
+                    node.name(),
+                    replica.logEndOffset(),
+                    led.topicPartition(),
+                    leader.name(),
+                    led.highWatermark(),
+                    state))
+            .at(led.topicPartition(), replica.logEndOffset());
       }
     }
   }

@@ -56,10 +56,11 @@ final class LeaderCompleteness {
         return;
       }
       throw new InvariantBroken(
-          LeaderCompleteness.class,
-          String.format(
-              "%s: the log of %s ends at %d, but %d was committed in epoch %d",
-              process, reign, logEndOffset, before.offset(), before.epoch()));
+              LeaderCompleteness.class,
+              String.format(
+                  "%s: the log of %s ends at %d, but %d was committed in epoch %d",
+                  process, reign, logEndOffset, before.offset(), before.epoch()))
+          .at(partition, logEndOffset);
     }
   }
 }

@@ -113,6 +113,12 @@ public enum CoverageMark {
   MIRROR_REWINDS_GROUPS("io.millrace.linking.tail.SideTopicSaver", "rewindGroups"),
   /// A failover cuts its logs so that transactions stay whole.
   FAILOVER_APPLIES_CUT("io.millrace.linking.atomicity.CutFailover", "advance"),
+  /// An operator purges entries of the trash.
+  TRASH_IS_PURGED("io.millrace.trash.feature.PurgeHandler", "apply"),
+  /// Remote records that a restore has undone are downloaded into the trash.
+  UNDONE_RECORDS_ARE_DOWNLOADED("io.millrace.trash.TrashImport", "commit"),
+  /// A leader asks the other replicas for offsets that no remote segment has.
+  REMOTE_GAP_IS_SEARCHED("io.millrace.tiering.lead.Gaps", "searchReplicas"),
   /// A large cluster places replicas on its ring.
   REPLICAS_ARE_PLACED_ON_RING("io.millrace.metadata.placement.RingPlacer", "place"),
   /// The quorum is recovered from one voter.
