@@ -27,7 +27,10 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.NetworkException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,6 +45,8 @@ import picocli.CommandLine.Parameters;
       "Other certificates with the same name stay valid. Prints the plan; --execute applies it."
     })
 final class CertRevoke extends AdminCommand {
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
   @Parameters(
       paramLabel = "CERTIFICATE",
       description = "A PEM file, or a serial number from cert list or the audit log.")
@@ -122,13 +127,33 @@ final class CertRevoke extends AdminCommand {
             "nothing was revoked", management.read(CredentialOperations.REVOKE, request()));
     if (execute) {
       accept.require(plan.review());
-      Failures.awaitSince08(
-          "certificate " + plan.certificate().serial(),
-          management.apply(CredentialOperations.REVOKE, UUID.randomUUID().toString(), request()));
+      apply(management, plan);
       mark();
     }
     print(plan);
     return ExitCode.OK;
+  }
+
+  /// A broker that uses the certificate can be cut off before it passes the response on. The
+  /// request is then repeated with the same id, until it reaches another broker.
+  private void apply(ManagementClient management, RevokePlan plan) {
+    String id = UUID.randomUUID().toString();
+    long startNanos = System.nanoTime();
+    while (true) {
+      try {
+        Failures.awaitSince08(
+            "certificate " + plan.certificate().serial(),
+            management.apply(CredentialOperations.REVOKE, id, request()));
+        return;
+      } catch (CommandFailure failure) {
+        if (plan.usedBy().isEmpty()
+            || !(failure.getCause() instanceof NetworkException)
+            || System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(client.timeoutSeconds())) {
+          throw failure;
+        }
+        LockSupport.parkNanos(RETRY_NANOS);
+      }
+    }
   }
 
   private void mark() {
