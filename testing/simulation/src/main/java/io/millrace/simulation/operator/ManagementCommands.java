@@ -1,6 +1,9 @@
 package io.millrace.simulation.operator;
 
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.credential.CredentialOperations;
+import io.millrace.admin.credential.CredentialOperations.DisconnectRequest;
+import io.millrace.admin.credential.CredentialOperations.RevokeRequest;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkSpec;
@@ -49,7 +52,24 @@ public final class ManagementCommands {
             call ->
                 call.apply(
                     ReplicaPlan.OPERATION,
-                    new ReplicaPlan.Request(call.topic(), call.options.integer("factor")))));
+                    new ReplicaPlan.Request(call.topic(), call.options.integer("factor")))),
+        new Command(
+            CredentialOperations.REVOKE.name(),
+            1,
+            Options.parse("serial=0A1B|0A1B|FF|not-hexadecimal"),
+            call ->
+                call.apply(
+                    CredentialOperations.REVOKE,
+                    new RevokeRequest(
+                        call.options.text("serial"), "CN=ca", "CN=app", true, List.of()))),
+        new Command(
+            CredentialOperations.DISCONNECT.name(),
+            1,
+            Options.parse("user=removed"),
+            call ->
+                call.apply(
+                    CredentialOperations.DISCONNECT,
+                    new DisconnectRequest(call.options.text("user"), List.of()))));
   }
 
   private static void create(Call call) {
