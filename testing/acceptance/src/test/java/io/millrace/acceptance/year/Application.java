@@ -24,6 +24,7 @@ final class Application {
   private final Thread thread;
   private final AtomicLong rounds = new AtomicLong();
   private volatile boolean stopping;
+  private boolean interruptible;
 
   Application(Site site, String name, Supplier<Client> clients) {
     this.site = site;
@@ -34,11 +35,7 @@ final class Application {
   private void run(Supplier<Client> clients) {
     while (!stopping) {
       try (Client client = clients.get()) {
-        while (!stopping) {
-          client.round();
-          rounds.incrementAndGet();
-          LockSupport.parkNanos(PAUSE.toNanos());
-        }
+        repeat(client);
       } catch (RuntimeException | AssertionError e) {
         if (!stopping) {
           site.log("%s restarts after %s", name, e);
@@ -46,6 +43,25 @@ final class Application {
         }
       }
     }
+  }
+
+  private void repeat(Client client) {
+    setInterruptible(true);
+    try {
+      while (!stopping) {
+        client.round();
+        rounds.incrementAndGet();
+        LockSupport.parkNanos(PAUSE.toNanos());
+      }
+    } finally {
+      setInterruptible(false);
+    }
+  }
+
+  /// A consumer that is interrupted while it closes leaves its threads running.
+  private synchronized void setInterruptible(boolean value) {
+    interruptible = value;
+    Thread.interrupted();
   }
 
   long rounds() {
@@ -58,17 +74,12 @@ final class Application {
     LockSupport.unpark(thread);
   }
 
-  /// Ends without waiting for the cluster.
-  void abort() {
+  /// Interrupts the current round, and ends.
+  synchronized void abort() {
     stopping = true;
-    Await.until(
-        name + " ends",
-        Wait.PATIENCE,
-        () -> {
-          thread.interrupt();
-          return thread.isAlive();
-        },
-        alive -> !alive);
+    if (interruptible) {
+      thread.interrupt();
+    }
   }
 
   void join() {

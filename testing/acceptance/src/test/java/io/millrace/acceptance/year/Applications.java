@@ -88,10 +88,10 @@ final class Applications {
 
   /// Stops them without waiting for the cluster.
   void abort() {
-    for (List<Application> some : List.of(writers, readers)) {
-      some.forEach(Application::abort);
-      some.clear();
-    }
+    writers.forEach(Application::abort);
+    readers.forEach(Application::abort);
+    finish(writers);
+    finish(readers);
   }
 
   private final class Member implements Application.Client {

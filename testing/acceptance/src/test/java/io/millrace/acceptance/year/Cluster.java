@@ -131,13 +131,19 @@ final class Cluster implements AutoCloseable {
     List<Host> added = new ArrayList<>();
     for (JsonNode node : plan.path("nodes")) {
       if (node.path("written").asBoolean()) {
-        var host = new Host(site, node, zones.get(node.path("host").asText()), version);
-        host.install(folder.resolve(host.address));
-        added.add(host);
+        added.add(new Host(site, node, zones.get(node.path("host").asText()), version));
       }
     }
     hosts.addAll(added);
+    installFiles();
     return added;
+  }
+
+  /// Copies each host's folder to the host.
+  void installFiles() throws IOException {
+    for (Host host : hosts) {
+      host.install(folder.resolve(host.address));
+    }
   }
 
   String id() {
@@ -170,16 +176,27 @@ final class Cluster implements AutoCloseable {
   /// Kafka's clients with the administrator's certificate.
   Clients administrator() {
     if (administrator == null) {
-      administrator = withCertificate("admin");
+      administrator = withCertificate(certificate("admin"));
     }
     return administrator;
   }
 
-  Clients withCertificate(String user) {
+  void closeAdministrator() {
+    if (administrator != null) {
+      administrator.close();
+      administrator = null;
+    }
+  }
+
+  Path certificate(String user) {
+    return folder.resolve(user + ".pem");
+  }
+
+  Clients withCertificate(Path file) {
     Map<String, String> settings = trustSettings();
     settings.put("security.protocol", "SSL");
     settings.put("ssl.keystore.type", "PEM");
-    settings.put("ssl.keystore.location", folder.resolve(user + ".pem").toString());
+    settings.put("ssl.keystore.location", file.toString());
     return clients(bootstrap(false), settings);
   }
 
@@ -214,6 +231,10 @@ final class Cluster implements AutoCloseable {
   /// Runs a command that must succeed, and returns its output.
   String run(String format, Object... arguments) {
     return attempt(format, arguments).expectSuccess().out();
+  }
+
+  void runWithInput(String input, String command) {
+    site.run(addressed(List.of(command.split(" "))), input).expectSuccess();
   }
 
   Program.Ended attempt(String format, Object... arguments) {
@@ -310,9 +331,7 @@ final class Cluster implements AutoCloseable {
 
   @Override
   public void close() {
-    if (administrator != null) {
-      administrator.close();
-    }
+    closeAdministrator();
     hosts.forEach(Host::kill);
   }
 }

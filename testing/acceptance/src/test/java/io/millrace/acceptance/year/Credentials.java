@@ -1,34 +1,123 @@
 package io.millrace.acceptance.year;
 
 import io.millrace.acceptance.harness.Clients;
-import java.util.List;
+import io.millrace.acceptance.harness.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.errors.AuthenticationException;
 
-/// Changes of passwords and certificates.
+/// Leaked, renewed and replaced credentials. Each later audit tries the withdrawn ones again.
 final class Credentials {
+  static final String REVOKE = "secure/certificates.md#Revoke a certificate";
+
   private Credentials() {}
 
   static void changePassword(Site site, Runbook runbook) {
     site.applications.finish();
-    Clients former = site.applicationClients();
+    site.withdrawn.add(site.applicationClients());
     site.password += "+";
-    for (Cluster cluster : site.clusters()) {
-      site.run(cluster.addressed(List.of("user", "password", Applications.USER)), site.password)
-          .expectSuccess();
-    }
-    awaitRefused(former);
+    site.clusters()
+        .forEach(it -> it.runWithInput(site.password, "user password " + Applications.USER));
   }
 
-  private static void awaitRefused(Clients clients) {
+  /// The applications get a new key, and their former one is revoked.
+  static void revoke(Site site, Runbook runbook) throws IOException {
+    Path leaked = copy(site, site.primary.certificate(Applications.USER));
+    runbook.with("billing", Applications.USER).with("SERIAL", leaked).runOffline("cert create");
+    redeploy(site);
+    runbook.runOffline("cert list");
+    withdraw(site, site.primary.withCertificate(leaked), () -> runbook.run("cert revoke"));
+  }
+
+  /// The withdrawal must also end a connection that is open.
+  private static void withdraw(Site site, Clients clients, Runnable withdrawal) {
+    try (var consumer = clients.consumer()) {
+      Wait.until("the credentials work", () -> !isRefused(consumer));
+      withdrawal.run();
+      Wait.until("the open connection is closed", () -> isRefused(consumer));
+    }
+    site.withdrawn.add(clients);
+  }
+
+  static void renew(Site site, Runbook runbook) throws IOException {
+    Cluster cluster = site.primary;
+    Path former = copy(site, site.pick(cluster.hosts).properties().resolveSibling("node.pem"));
+    runbook.runOffline("cert renew");
+    cluster.installFiles();
+    // The revocation needs consent as long as the node uses that certificate.
+    var revocation = new Runbook(site, REVOKE).with("SERIAL", former);
     Wait.until(
-        "the former credentials are refused",
-        () -> {
-          try (var consumer = clients.consumer()) {
-            consumer.listTopics();
-            return false;
-          } catch (AuthenticationException _) {
-            return true;
-          }
-        });
+        "the node has loaded its new certificate",
+        () -> revocation.attempt("cert revoke"),
+        it -> it.exitCode() == 0);
+    site.withdrawn.add(cluster.withCertificate(former));
+  }
+
+  static void replaceCa(Site site, Runbook runbook) throws IOException {
+    Cluster cluster = site.primary;
+    Path former = copy(site, cluster.certificate("admin"));
+    runbook.runOffline("cert ca add");
+    cluster.installFiles();
+    redeploy(site);
+    runWhenLoaded(site, runbook, "cert ca switch");
+    if (!site.shape.passwords()) {
+      runbook.runOffline("cert create");
+    }
+    redeploy(site);
+    runWhenLoaded(site, runbook, "cert ca retire");
+    site.withdrawn.add(cluster.withCertificate(former));
+  }
+
+  /// Repeats a command until all nodes have loaded their files, and installs the next ones. The
+  /// folder still lists removed brokers, so proceeding without them needs consent.
+  private static void runWhenLoaded(Site site, Runbook runbook, String command) throws IOException {
+    Program.Ended ended =
+        Wait.until(
+            "all nodes have loaded their files",
+            () -> site.run(runbook.command(command), ""),
+            it ->
+                site.primary.hosts.stream()
+                    .noneMatch(host -> it.err().contains(host.address + ":")));
+    if (ended.exitCode() != 0) {
+      runbook.runOffline(command, "--accept", "unknown");
+    }
+    site.primary.installFiles();
+  }
+
+  /// Restarts all clients, which read their files only when they are created.
+  private static void redeploy(Site site) {
+    site.applications.finish();
+    site.primary.closeAdministrator();
+    site.applications.start();
+    site.applications.awaitWrites();
+  }
+
+  private static Path copy(Site site, Path file) throws IOException {
+    Path copy = Files.createTempFile(site.directory, "former", ".pem");
+    return Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  static void checkWithdrawn(Site site) {
+    for (Clients clients : site.withdrawn) {
+      Wait.until(
+          "withdrawn credentials are refused",
+          () -> {
+            try (var consumer = clients.consumer()) {
+              return isRefused(consumer);
+            }
+          });
+    }
+  }
+
+  private static boolean isRefused(Consumer<?, ?> consumer) {
+    try {
+      consumer.listTopics();
+      return false;
+    } catch (AuthenticationException _) {
+      return true;
+    }
   }
 }

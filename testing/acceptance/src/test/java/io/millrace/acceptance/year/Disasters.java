@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
 
 /// Losses from which the cluster does not recover by itself, and backups.
 final class Disasters {
@@ -17,15 +20,15 @@ final class Disasters {
     Host voter = site.pick(cluster.controllers());
     List<Host> lost = cluster.controllers().stream().filter(it -> it != voter).toList();
     List<Host> brokers = cluster.hosts.stream().filter(it -> !it.controller).toList();
+    runbook.with("server.properties", voter.properties());
+    // A broker may have later metadata than the remaining controller.
+    String[] copies = brokers.stream().map(it -> "--from=" + it.disk(0)).toArray(String[]::new);
+    var recovery = runbook.command("quorum recover -c server.properties --execute", copies);
     lost.forEach(Host::kill);
     lost.forEach(Host::replaceDisks);
     cluster.awaitProblem("no_controller");
     cluster.hosts.forEach(Host::kill);
 
-    // A broker may have later metadata than the remaining controller.
-    String[] copies = brokers.stream().map(it -> "--from=" + it.disk(0)).toArray(String[]::new);
-    runbook.with("server.properties", voter.properties());
-    var recovery = runbook.command("quorum recover -c server.properties --execute", copies);
     site.log("%s", voter.command(recovery).run().expectSuccess().out());
     voter.start();
     brokers.forEach(Host::start);
@@ -68,5 +71,60 @@ final class Disasters {
     return Stream.of("acl list", "quota list", "user list")
         .map(it -> cluster.run("%s", it))
         .toList();
+  }
+
+  /// All hosts are lost, including those of a mirror, and a new cluster on other hosts takes over
+  /// the store.
+  static void loseCluster(Site site, Runbook runbook) throws IOException {
+    Cluster lost = site.primary;
+    List<String> tiered = Setup.tieredTopics(site);
+    // The manifests list a segment by the time that a later one has left the disks.
+    var remoteEnds = awaitOffloaded(lost, tiered, Map.of());
+    List<String> before = definitions(lost);
+    lost.run("backup create");
+    awaitOffloaded(lost, tiered, remoteEnds);
+    site.clusters().forEach(Cluster::close);
+    site.mirror = null;
+    site.withdrawn.clear();
+    site.applications.abort();
+
+    Cluster cluster = site.newCluster(lost.name + "-next");
+    site.primary = cluster;
+    cluster.init(
+        site.shape.brokers(),
+        site.shape.dedicatedControllers(),
+        Setup.storeSettings(site, "store"),
+        Version.CURRENT);
+    cluster.resume();
+    cluster.awaitHealthy();
+    runbook.with("server.properties", cluster.brokers().getFirst().properties());
+    runbook.runOffline("backup verify");
+    assertThat(runbook.run("backup restore")).contains("not tiered");
+    runbook.run("backup restore -c server.properties --execute");
+    Wait.until("the definitions are restored", () -> definitions(cluster), before::equals);
+    if (!site.shape.passwords()) {
+      Setup.addCredentials(site, cluster);
+    }
+
+    for (String topic :
+        Stream.concat(Applications.TOPICS.stream(), site.otherTopics.stream()).toList()) {
+      site.ledger.release(
+          topic,
+          it ->
+              it.offset()
+                  >= remoteEnds.getOrDefault(new TopicPartition(topic, it.partition()), 0L));
+    }
+    var ends = cluster.offsets(Applications.TOPICS, OffsetSpec.latest());
+    site.committed.replaceAll((partition, offset) -> Math.min(offset, ends.get(partition)));
+    Audit.compare(site, tiered);
+  }
+
+  /// Waits until each partition's local log begins later than before, and returns those offsets.
+  private static Map<TopicPartition, Long> awaitOffloaded(
+      Cluster cluster, List<String> topics, Map<TopicPartition, Long> before) {
+    return Wait.until(
+        "segments leave the disks",
+        () -> cluster.offsets(topics, OffsetSpec.earliestLocal()),
+        now -> now.keySet().stream().allMatch(it -> now.get(it) > before.getOrDefault(it, 0L)));
   }
 }

@@ -39,8 +39,7 @@ final class Failures {
 
   static void replaceDisk(Site site, Runbook runbook) {
     Cluster cluster = site.primary;
-    boolean quorum = cluster.controllers().size() > 1;
-    Host host = site.pick(cluster.hosts.stream().filter(it -> quorum || !it.controller).toList());
+    Host host = pickReplaceable(site);
     int disk = host.broker ? site.random.nextInt(site.shape.disks()) : 0;
     host.kill();
     host.replaceDisk(disk);
@@ -54,6 +53,12 @@ final class Failures {
         "all replicas are in sync",
         () -> runbook.run("partition status"),
         it -> it.contains("are healthy"));
+  }
+
+  /// Any host but the only controller.
+  private static Host pickReplaceable(Site site) {
+    boolean quorum = site.primary.controllers().size() > 1;
+    return site.pick(site.primary.hosts.stream().filter(it -> quorum || !it.controller).toList());
   }
 
   static void loseFolder(Site site, Runbook runbook) {
@@ -134,13 +139,7 @@ final class Failures {
 
   static void loseZone(Site site, Runbook runbook) {
     Cluster cluster = site.primary;
-    List<Host> controllers = cluster.controllers();
-    String zone =
-        site.pick(
-            cluster.brokers().stream()
-                .map(it -> it.zone)
-                .filter(it -> controllers.size() > 1 || !it.equals(controllers.getFirst().zone))
-                .toList());
+    String zone = site.pick(cluster.brokers()).zone;
     cluster.hosts.stream().filter(it -> it.zone.equals(zone)).forEach(Host::kill);
     cluster.awaitProblem("broker_away");
     site.applications.awaitWrites();

@@ -35,7 +35,7 @@ final class Links {
 
   static void create(Site site) {
     for (Cluster cluster : site.clusters()) {
-      site.run(cluster.addressed(List.of("user", "add", "link")), PASSWORD).expectSuccess();
+      cluster.runWithInput(PASSWORD, "user add link");
       cluster.run("acl allow link read,describe-configs topic *");
       cluster.run("acl allow link describe,describe-configs group *");
       cluster.run("acl allow link describe,describe-configs,alter cluster");
@@ -68,8 +68,11 @@ final class Links {
   static void failOver(Site site, Runbook runbook) {
     awaitMirrored(site);
     Cluster lost = site.primary;
+    // The mirror lacks the last records.
+    site.mirror.hosts.forEach(Host::suspend);
+    site.applications.awaitWrites();
     lost.hosts.forEach(Host::kill);
-
+    site.mirror.resume();
     Runbook wayBack = named(site, new Runbook(site, WAY_BACK));
     named(site, runbook).run("link failover dr --profile");
     runbook.run("link failover dr --execute");
@@ -96,6 +99,14 @@ final class Links {
       site.log("%s has %s records", side, saved.size());
       Set<Long> ids = saved.stream().map(Ledger.Entry::id).collect(toSet());
       site.ledger.release(topic, it -> ids.contains(it.id()));
+      if (topic.equals(Applications.STOCK)) {
+        // Compaction may have removed a diverged record before a later one of its key was saved.
+        site.ledger.release(
+            topic,
+            it ->
+                saved.stream()
+                    .anyMatch(later -> later.key().equals(it.key()) && later.id() > it.id()));
+      }
       cluster.run("topic delete %s --accept loses-records", side);
     }
   }

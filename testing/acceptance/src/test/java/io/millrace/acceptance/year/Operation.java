@@ -36,6 +36,10 @@ enum Operation {
       "operate/balance.md#Remove a broker"),
   NEW_PARTITION(Scaling::addPartitions, _ -> true, Scaling.BALANCE),
   BACKUP(Disasters::restoreBackup, _ -> true, "operate/backup.md#Backups"),
+  LOST_CLUSTER(
+      Disasters::loseCluster,
+      it -> it.shape.tiered(),
+      "operate/recovery.md#Everything is lost but the bucket"),
   DRILL(Links::drill, it -> it.mirror != null, Links.DRILL),
   FAILOVER(
       Links::failOver,
@@ -46,10 +50,14 @@ enum Operation {
 
   /// The first operation of a cluster that starts on the previous release.
   UPGRADE(Upgrades::upgrade, _ -> false, Upgrades.ROLLING),
+  ROLLBACK(Upgrades::rollBack, it -> it.shape.previousRelease(), "operate/upgrade.md#Roll back"),
   NEW_PASSWORD(
       Credentials::changePassword,
       it -> it.shape.passwords(),
-      "secure/authentication.md#Passwords");
+      "secure/authentication.md#Passwords"),
+  LEAKED_KEY(Credentials::revoke, it -> !it.shape.passwords(), Credentials.REVOKE),
+  RENEWAL(Credentials::renew, _ -> true, "operate/maintenance.md#Renew the certificates"),
+  NEW_CA(Credentials::replaceCa, it -> it.mirror == null, "operate/maintenance.md#Replace the CA");
 
   interface Steps {
     void run(Site site, Runbook runbook) throws IOException;

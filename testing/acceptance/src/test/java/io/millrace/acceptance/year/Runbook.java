@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +20,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The commands of a section of the manual, with the test's names in place of the page's.
+/// The commands of a section of the manual, with the test's names in place of the page's. The
+/// folder and the profile `prod` are those of the primary.
 final class Runbook {
   /// A line of a code block without its comment, or code in the text.
   private static final Pattern COMMAND =
-      Pattern.compile("(?m)^ *millrace (\\S+(?: \\S+)*)|`(?:millrace )?([^`\n]+)`");
+      Pattern.compile(
+          "(?m)^ *(?:until )?millrace ([^\\s;]+(?: [^\\s;]+)*)|`(?:millrace )?([^`\n]+)`");
 
   private final Site site;
   private final String section;
@@ -78,9 +81,16 @@ final class Runbook {
             .filter(it -> it.startsWith(start))
             .findFirst()
             .orElseThrow(() -> new AssertionError(section + " has no command " + start));
-    return Stream.concat(
-            Stream.of(printed.replace("'", "").split(" ")).map(this::rename), Stream.of(options))
-        .toList();
+    List<String> words = new ArrayList<>();
+    for (String word : printed.replace("'", "").split(" ")) {
+      if (word.equals("prod")) {
+        words.add(words.getLast().equals("--dir") ? "" + site.primary.folder : site.primary.name);
+      } else {
+        words.add(rename(word));
+      }
+    }
+    words.addAll(List.of(options));
+    return words;
   }
 
   private String rename(String word) {

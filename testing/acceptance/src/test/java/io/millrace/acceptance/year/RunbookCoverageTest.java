@@ -25,7 +25,6 @@ class RunbookCoverageTest {
           operate/active-active.md#Start from topics without a prefix = StreamsWorkerTest
           operate/recovery.md#A replica was restored = RestoredReplicaTest
           operate/recovery.md#Corrupt data = RotTest
-          operate/recovery.md#Everything is lost but the bucket = RunbookTest
           operate/recovery.md#Recover an unlisted log = NodeIdentityTest
           operate/recovery.md#Restore the metadata = NodeIdentityTest
           operate/tiered-storage.md#Missing keys = MissingKeysTest

@@ -30,7 +30,6 @@ final class Scaling {
     String output =
         new Runbook(site, ADD_A_BROKER)
             .with("h4=zone-a", cluster.newHost(zone))
-            .with("prod", cluster.folder)
             .runOffline("cluster init", "--json");
     cluster.install(output, Version.CURRENT).forEach(it -> it.start().awaitReady());
   }

@@ -65,8 +65,7 @@ final class Setup {
 
   static void addCredentials(Site site, Cluster cluster) {
     if (site.shape.passwords()) {
-      site.run(cluster.addressed(List.of("user", "add", Applications.USER)), site.password)
-          .expectSuccess();
+      cluster.runWithInput(site.password, "user add " + Applications.USER);
     } else {
       site.run(List.of("cert", "create", Applications.USER, "--dir", "" + cluster.folder), "")
           .expectSuccess();

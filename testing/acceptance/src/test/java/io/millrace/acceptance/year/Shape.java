@@ -27,11 +27,14 @@ record Shape(
   static Shape draw(RandomGenerator random, String overrides) {
     Map<String, String> given = Utils.parseMap(overrides, "=", ",");
     var draw = new Draw(random, given);
+    int brokers = draw.number("brokers", 3, 4, 4, 5);
+    int controllers = draw.number("dedicatedControllers", 0, 0, 1, 3);
     var shape =
         new Shape(
-            draw.number("brokers", 3, 4, 4, 5),
-            draw.number("dedicatedControllers", 0, 0, 1, 3),
-            draw.oneIn("zones", 2),
+            brokers,
+            controllers,
+            // A single controller would not survive the loss of its zone.
+            draw.oneIn("zones", 2) && controllers != 1,
             draw.number("disks", 1, 2),
             draw.oneIn("smallDisks", 2),
             draw.oneIn("passwords", 2),

@@ -42,6 +42,9 @@ final class Site implements AutoCloseable {
   /// The acknowledged offsets of [Audit#IDLE_GROUP].
   final Map<TopicPartition, Long> committed = new HashMap<>();
 
+  /// Clients with credentials that the primary must refuse.
+  final List<Clients> withdrawn = new ArrayList<>();
+
   String password = "first-secret";
 
   /// Each operation gets its own, so that its choices do not depend on earlier ones.
@@ -49,6 +52,7 @@ final class Site implements AutoCloseable {
 
   private final List<Cluster> clusters = new ArrayList<>();
   private final long startNs = System.nanoTime();
+  private List<String> failedCommand = List.of();
 
   Site(Shape shape, Path directory, RandomGenerator random) {
     this.shape = shape;
@@ -72,15 +76,19 @@ final class Site implements AutoCloseable {
   Clients applicationClients() {
     return shape.passwords()
         ? primary.withPassword(Applications.USER, password)
-        : primary.withCertificate(Applications.USER);
+        : primary.withCertificate(primary.certificate(Applications.USER));
   }
 
-  /// Runs and logs a command on the administrator's machine.
+  /// Runs a command on the administrator's machine, and logs it unless it fails again.
   Program.Ended run(List<String> words, String input) {
-    log("millrace %s", String.join(" ", words));
+    boolean retry = words.equals(failedCommand);
+    if (!retry) {
+      log("millrace %s", String.join(" ", words));
+    }
     Program.Ended ended = commands.run(words, input);
-    if (ended.exitCode() != 0) {
-      log("  exits with %s: %s", ended.exitCode(), ended.err().strip());
+    failedCommand = ended.exitCode() == 0 ? List.of() : words;
+    if (retry == (ended.exitCode() == 0)) {
+      log("  exits with %s %s", ended.exitCode(), ended.err().strip());
     }
     return ended;
   }

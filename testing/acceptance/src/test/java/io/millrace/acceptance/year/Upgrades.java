@@ -13,6 +13,14 @@ final class Upgrades {
     runbook.run("health --strict");
   }
 
+  /// Rolls some or all nodes back, and upgrades them again.
+  static void rollBack(Site site, Runbook runbook) {
+    roll(site, Version.PREVIOUS, 1 + site.random.nextInt(site.primary.hosts.size()));
+    Audit.checkApplications(site);
+    site.applications.start();
+    upgrade(site, new Runbook(site, ROLLING));
+  }
+
   private static void roll(Site site, Version version, int nodes) {
     var runbook = new Runbook(site, ROLLING);
     for (Host host :

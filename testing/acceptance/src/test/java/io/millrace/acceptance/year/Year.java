@@ -105,6 +105,7 @@ final class Year {
     // Reading the archive takes seconds.
     var others = site.otherTopics.stream().filter(it -> last || !it.equals(Setup.ARCHIVE)).toList();
     attempt(site, () -> Audit.compare(site, others));
+    attempt(site, () -> Credentials.checkWithdrawn(site));
     for (Cluster cluster : site.clusters()) {
       attempt(site, () -> audit.checkHealth(cluster));
       attempt(site, () -> Audit.checkDisks(cluster));
