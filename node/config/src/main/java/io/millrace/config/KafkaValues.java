@@ -86,12 +86,12 @@ public final class KafkaValues extends AbstractKafkaConfig {
     return result < 0 ? -1 : result;
   }
 
-  /// Milliseconds after which unflushed records are flushed.
+  /// Milliseconds after which unflushed records are flushed. A negative setting acts as 0, which is
+  /// the lowest `flush.ms` that a topic may have.
   public long flushMs() {
     Long millis = super.getLong(ServerLogConfigs.LOG_FLUSH_INTERVAL_MS_CONFIG);
-    return millis != null
-        ? millis
-        : super.getLong(ServerLogConfigs.LOG_FLUSH_SCHEDULER_INTERVAL_MS_CONFIG);
+    long schedulerMs = super.getLong(ServerLogConfigs.LOG_FLUSH_SCHEDULER_INTERVAL_MS_CONFIG);
+    return Math.max(0, millis != null ? millis : schedulerMs);
   }
 
   /// Where `__cluster_metadata-0` lies.

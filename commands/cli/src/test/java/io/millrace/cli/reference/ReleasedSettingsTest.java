@@ -3,14 +3,19 @@ package io.millrace.cli.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.reference.SettingProbe.Place;
+import io.millrace.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.Test;
 
 /// Each value that a release's [SettingProbe] has accepted is still accepted in the same place.
@@ -33,6 +38,29 @@ class ReleasedSettingsTest {
     }
 
     assertThat(refused).isEmpty();
+  }
+
+  /// Kafka's rules for a topic also judge the defaults that it inherits.
+  @Test
+  void noAcceptedDefaultPreventsCreatingOrDescribingTopics() throws Exception {
+    List<String> failed = new ArrayList<>();
+    for (String line : recorded()) {
+      String[] words = line.split(" ");
+      if (line.startsWith("FILE log.") && words[2].matches("-?\\d+")) {
+        var node = NodeConfig.parse(Map.of(words[1], words[2]));
+        try {
+          LogConfig.fromProps(node.values().topicDefaults(), new Properties());
+        } catch (ConfigException e) {
+          failed.add(line + ": " + e.getMessage());
+        }
+        if (new SettingProbe(node).refusal(Place.TOPIC, "segment.ms", "5000")
+            instanceof String reason) {
+          failed.add(line + ": " + reason);
+        }
+      }
+    }
+
+    assertThat(failed).isEmpty();
   }
 
   /// Lines `PLACE KEY VALUE`.

@@ -46,10 +46,15 @@ public final class SettingProbe {
     TOPIC
   }
 
-  private final NodeConfig node = NodeConfig.parse(Map.of());
+  private final NodeConfig node;
   private final ConfigurationValidator controller;
 
   SettingProbe() throws Exception {
+    this(NodeConfig.parse(Map.of()));
+  }
+
+  SettingProbe(NodeConfig node) throws Exception {
+    this.node = node;
     var rules =
         Class.forName("io.millrace.metadata.controller.ConfigurationRules")
             .getDeclaredConstructors()[0];

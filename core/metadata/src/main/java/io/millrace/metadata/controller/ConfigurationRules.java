@@ -72,10 +72,14 @@ final class ConfigurationRules implements ConfigurationValidator {
       }
     }
     // Any negative retention of a node means no limit, also in hours or minutes.
-    defaults.computeIfPresent(
-        TopicConfig.RETENTION_MS_CONFIG,
-        (_, ms) -> ms.toString().strip().startsWith("-") ? "-1" : ms);
+    replaceNegative(defaults, TopicConfig.RETENTION_MS_CONFIG, "-1");
+    replaceNegative(defaults, TopicConfig.FLUSH_MS_CONFIG, "0");
     return defaults;
+  }
+
+  private static void replaceNegative(Map<String, Object> defaults, String key, String value) {
+    defaults.computeIfPresent(
+        key, (_, old) -> old.toString().strip().startsWith("-") ? value : old);
   }
 
   /// Of a resource whose settings are about to be deleted or listed.
