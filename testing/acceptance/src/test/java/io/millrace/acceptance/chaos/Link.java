@@ -27,6 +27,7 @@ final class Link {
   private final Gate there;
   private final Gate back;
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+  private final Set<Socket> dropped = ConcurrentHashMap.newKeySet();
   private @Nullable ServerSocket listening;
   private @Nullable Thread accepting;
 
@@ -77,6 +78,11 @@ final class Link {
     open.forEach(Link::abort);
   }
 
+  /// The open connections pass nothing on any more, not even their end.
+  void dropConnections() {
+    dropped.addAll(open);
+  }
+
   private void accept(ServerSocket socket) {
     while (!socket.isClosed()) {
       try {
@@ -93,8 +99,8 @@ final class Link {
     Socket to = new Socket();
     open.add(to);
     try {
-      there.pass();
-      back.pass();
+      there.pass(0);
+      back.pass(0);
       from.setTcpNoDelay(true);
       to.setTcpNoDelay(true);
       to.connect(target, CONNECT_TIMEOUT_MS);
@@ -115,20 +121,26 @@ final class Link {
     }
   }
 
-  private static void pump(Socket from, Socket to, Gate gate) {
+  private void pump(Socket from, Socket to, Gate gate) {
     byte[] chunk = new byte[CHUNK_BYTES];
     try {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
       for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-        gate.pass();
-        out.write(chunk, 0, read);
+        gate.pass(read);
+        if (!dropped.contains(from)) {
+          out.write(chunk, 0, read);
+        }
       }
-      gate.pass();
-      to.shutdownOutput();
+      gate.pass(0);
+      if (!dropped.contains(from)) {
+        to.shutdownOutput();
+      }
     } catch (IOException e) {
       abort(from);
-      abort(to);
+      if (!dropped.contains(from)) {
+        abort(to);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

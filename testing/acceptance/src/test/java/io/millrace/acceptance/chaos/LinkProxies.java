@@ -112,6 +112,21 @@ public final class LinkProxies implements AutoCloseable {
     at(gates, new Route(from, to, plane)).shut();
   }
 
+  /// Holds back the larger writes to a node, and what follows them on their connections.
+  public void dropPacketsAbove(int bytes, int to, Plane plane) {
+    gates.forEach((route, gate) -> {
+      if (route.to == to && route.plane == plane) {
+        gate.limit(bytes);
+      }
+    });
+  }
+
+  /// Silences the established connections on a plane for good, as a firewall does that has lost its
+  /// table.
+  public void dropConnections(Plane plane) {
+    nodes.forEach(node -> linksTo(node, plane).forEach(Link::dropConnections));
+  }
+
   void delay(int from, int to, int delayMs) {
     gates.forEach((route, gate) -> {
       if (route.from == from && route.to == to) {

@@ -8,6 +8,7 @@ import io.millrace.acceptance.parity.Scenario.Event;
 import io.millrace.acceptance.parity.Scenario.Library;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The rows of `docs/differences.md` by which a client may fare worse than on Kafka.
 enum AcceptedDifference {
@@ -87,6 +88,8 @@ enum AcceptedDifference {
     return switch (fault) {
       case Fault.Pause pause -> pause.seconds();
       case Fault.Cut cut -> cut.seconds();
+      case Fault.Overlap(var cut, Fault.Kill kill) -> cut.seconds() + kill.seconds();
+      case Fault.Overlap(var cut, var second) -> cut.seconds() + silentSeconds(second);
       default -> 0;
     };
   }
@@ -95,6 +98,8 @@ enum AcceptedDifference {
     return switch (fault) {
       case Fault.Pause pause -> pause.nodes();
       case Fault.Cut cut -> cut.nodes();
+      case Fault.Overlap(var cut, var second) ->
+          Stream.concat(cut.nodes().stream(), silentNodes(second).stream()).toList();
       default -> List.of();
     };
   }
@@ -104,6 +109,8 @@ enum AcceptedDifference {
     return switch (fault) {
       case Fault.Cut cut -> cut.traffic() != Fault.Traffic.REPLICATION;
       case Fault.Pause pause -> !Collections.disjoint(brokers, pause.nodes());
+      case Fault.Overlap(var cut, var second) ->
+          mayMoveCoordinator(scenario, cut) || mayMoveCoordinator(scenario, second);
       default -> brokers.stream().anyMatch(fault::restarts);
     };
   }

@@ -1,5 +1,6 @@
 package io.millrace.acceptance.parity;
 
+import io.millrace.acceptance.chaos.Plane;
 import java.util.List;
 
 /// What happens to the nodes in one event. [FaultInjector] carries it out.
@@ -8,7 +9,8 @@ sealed interface Fault {
   /// Whether this node's process ends and starts again.
   default boolean restarts(int node) {
     return switch (this) {
-      case None _, Pause _, Cut _ -> false;
+      case None _, Pause _, Cut _, DroppedConnections _, DroppedPackets _ -> false;
+      case Overlap it -> it.second().restarts(node);
       case Kill it -> it.nodes().contains(node);
       case RollingRestart it -> it.nodes().contains(node);
       case FullRestart _ -> true;
@@ -38,6 +40,15 @@ sealed interface Fault {
 
   /// A broker restarts, and its clients are refused for some seconds after it serves.
   record LateLoadBalancer(int broker, int seconds) implements Fault {}
+
+  /// The established connections between all nodes fall silent for good, and new ones work.
+  record DroppedConnections(List<Plane> planes, int seconds) implements Fault {}
+
+  /// A write of more than `maxBytes` from another node stalls its connection to this broker.
+  record DroppedPackets(int broker, int maxBytes, int seconds) implements Fault {}
+
+  /// The second fault, a pause or a kill, begins after the cut's seconds. Both end together.
+  record Overlap(Cut cut, Fault second) implements Fault {}
 
   /// What a cut holds back.
   enum Traffic {

@@ -19,6 +19,7 @@ record FaultInjector(Topology topology, ProxiedCluster cluster, Operator operato
       case Fault.Pause(var nodes, int seconds) -> {
         cluster.signal("STOP", nodes);
         pass(seconds);
+        cluster.network().heal();
         cluster.signal("CONT", nodes);
       }
       case Fault.Cut(var nodes, Traffic traffic, int seconds) -> {
@@ -29,7 +30,23 @@ record FaultInjector(Topology topology, ProxiedCluster cluster, Operator operato
       case Fault.Kill(var nodes, int seconds) -> {
         nodes.forEach(cluster::kill);
         pass(seconds);
+        cluster.network().heal();
         start(nodes);
+      }
+      case Fault.Overlap(var cut, Fault second) -> {
+        cut.nodes().forEach(node -> cut(node, cut.nodes(), cut.traffic()));
+        pass(cut.seconds());
+        // A pause and a kill heal the network at their end.
+        inject(second);
+      }
+      case Fault.DroppedConnections(var planes, int seconds) -> {
+        planes.forEach(cluster.network()::dropConnections);
+        pass(seconds);
+      }
+      case Fault.DroppedPackets(int broker, int maxBytes, int seconds) -> {
+        cluster.network().dropPacketsAbove(maxBytes, broker, Plane.BROKER);
+        pass(seconds);
+        cluster.network().heal();
       }
       case Fault.RollingRestart(var nodes) -> {
         for (int node : nodes) {
@@ -94,6 +111,11 @@ record FaultInjector(Topology topology, ProxiedCluster cluster, Operator operato
 
   static void pass(int seconds) {
     long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-    Await.untilTrue(seconds + " s have passed", () -> System.nanoTime() - end >= 0);
+    Await.until(
+        seconds + " s have passed",
+        Duration.ofSeconds(seconds).plusMinutes(1),
+        Duration.ofMillis(50),
+        () -> end - System.nanoTime(),
+        leftNanos -> leftNanos <= 0);
   }
 }

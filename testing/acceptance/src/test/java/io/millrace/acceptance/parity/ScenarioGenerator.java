@@ -2,6 +2,7 @@ package io.millrace.acceptance.parity;
 
 import static java.util.stream.Collectors.joining;
 
+import io.millrace.acceptance.chaos.Plane;
 import io.millrace.acceptance.chaos.Topology;
 import io.millrace.acceptance.parity.Fault.Traffic;
 import io.millrace.acceptance.parity.GroupSpec.Commits;
@@ -27,6 +28,9 @@ final class ScenarioGenerator {
   static final int PARTITIONS = 3;
 
   private static final int LONGEST_NAME = 249;
+
+  /// From this seed on, a scenario may begin with dropped connections or packets, or two faults.
+  private static final int FIRST_NETWORK_SEED = 101;
 
   private final Random random;
   private final Topology topology;
@@ -68,7 +72,11 @@ final class ScenarioGenerator {
     if (seed % 5 == 1) {
       producers.replaceAll(ProducerSpec::withIdempotence);
     }
-    List<Event> events = IntStream.range(0, oneOf(2, 3)).mapToObj(_ -> event()).toList();
+    List<Event> events = new ArrayList<>();
+    IntStream.range(0, oneOf(2, 3)).forEach(_ -> events.add(event()));
+    if (seed >= FIRST_NETWORK_SEED && topology.size() > 1 && oneIn(2)) {
+      events.set(0, new Event(networkFault(), events.getFirst().calls()));
+    }
     String pattern =
         names.stream().map(it -> it.replace(".", "[.]")).collect(joining("|", "^(", ")$"));
     return new Scenario(seed, topology, security, topics, pattern, producers, groups, events);
@@ -140,6 +148,18 @@ final class ScenarioGenerator {
       case 10 -> new Fault.LateLoadBalancer(broker, seconds);
       default -> new Fault.None();
     };
+  }
+
+  /// Drops outlast the 30 s of `replica.socket.timeout.ms` and `replica.lag.time.max.ms`.
+  private Fault networkFault() {
+    int seconds = 1 + random.nextInt(10);
+    var cut = new Fault.Cut(subset(), oneOf(Traffic.values()), 1 + random.nextInt(10));
+    return oneOf(
+        new Fault.DroppedConnections(List.of(Plane.BROKER), 35),
+        new Fault.DroppedConnections(List.of(Plane.BROKER, Plane.CONTROLLER), 35),
+        new Fault.DroppedPackets(oneOf(topology.brokers()), oneOf(300, 1_400), 65),
+        new Fault.Overlap(cut, new Fault.Pause(subset(), seconds)),
+        new Fault.Overlap(cut, new Fault.Kill(subset(), seconds)));
   }
 
   /// Any nodes, but at least one.

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Smoke
 class ScenarioGeneratorTest {
   private static final List<Scenario> SCENARIOS =
-      LongStream.rangeClosed(1, 100).mapToObj(ScenarioGenerator::generate).toList();
+      LongStream.rangeClosed(1, 150).mapToObj(ScenarioGenerator::generate).toList();
 
   @Test
   void aSeedAlwaysHasTheSameScenario() {
@@ -30,7 +30,7 @@ class ScenarioGeneratorTest {
   }
 
   @Test
-  void theFirstHundredSeedsHaveEveryVariation() {
+  void theFirstSeedsHaveEveryVariation() {
     assertThat(all(it -> it.events().stream().map(event -> event.fault().getClass()).toList()))
         .contains((Object[]) Fault.class.getPermittedSubclasses());
     assertThat(
