@@ -391,7 +391,7 @@ final class SharedWork {
       ClusterAccess site = entry.getValue();
       ClusterView view =
           new ClusterReader(program, site, replica)
-              .read(model.operator.mayHaveUndoneHealing(entry.getKey()));
+              .read(model.operator.mayLackRemoteSegments(entry.getKey()));
       views.put(view.name(), view);
       reportUnlistedLogs(clusters.site(view.name()));
       model.checkSafety(view);

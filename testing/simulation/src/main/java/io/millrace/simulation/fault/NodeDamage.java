@@ -6,6 +6,7 @@ import io.millrace.metadata.format.BootstrapFile;
 import io.millrace.replication.partition.Partition;
 import io.millrace.simulation.cluster.ReplicaStates;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
@@ -111,10 +112,12 @@ abstract class NodeDamage extends Incident {
     return false;
   }
 
-  /// A mirror has the holes of its source, even if it has never compacted.
+  /// A mirror or a restored topic has the holes of its source, even if it has never compacted.
   private boolean hasSourceGaps(Partition partition) {
-    return cluster.image() instanceof MetadataImage image
-        && FormerlyCompacted.contains(image, partition.id().topic());
+    String topic = partition.id().topic();
+    return topic.contains(Program.SharedTopic.RESTORED)
+        || (cluster.image() instanceof MetadataImage image
+            && FormerlyCompacted.contains(image, topic));
   }
 
   /// On any replica: a topic keeps its holes after its cleanup policy has changed.

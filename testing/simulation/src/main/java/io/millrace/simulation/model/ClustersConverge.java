@@ -66,7 +66,7 @@ final class ClustersConverge {
   private static boolean isExpected(FinalState end, ClusterView view, String kind) {
     return (kind.equals("link_broken") && mayHaveBrokenLink(end, view))
         || (kind.equals(ClusterView.REMOTE_UNREADABLE)
-            && end.operator.mayHaveUndoneHealing(view.name()))
+            && end.operator.mayLackRemoteSegments(view.name()))
         || (kind.equals(MissingKeysReturn.PROBLEM)
             && (end.faults.restores().findAny().isPresent()
                 || end.operator.any(it -> it.has("type", "unclean"))));

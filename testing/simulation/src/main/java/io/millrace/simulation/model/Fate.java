@@ -33,7 +33,8 @@ public enum Fate {
   UNDONE,
   /// Remote compaction replaced it with a record that was undone, which `health` reports.
   KEY_MISSING,
-  /// A restore undid a healing that had deleted its remote segment, which the cluster reports.
+  /// A restore undid a healing or a deletion that had removed its remote segment, which the cluster
+  /// reports.
   UNREADABLE,
   /// It precedes the local records of a tiered log that restored metadata does not list.
   UNLISTED_REMOTE;

@@ -9,6 +9,7 @@ import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.FaultLog;
 import io.millrace.simulation.scenario.FaultLog.Injection;
 import io.millrace.simulation.scenario.Topology;
 import java.util.ArrayList;
@@ -277,6 +278,25 @@ public final class OperatorHistory {
 
   private static boolean warnedOfRecopy(Attempt failover, Write write) {
     return write.items.stream().anyMatch(item -> failover.warnedOfRecopy(item.partition()));
+  }
+
+  /// Whether a restore of the cluster may need remote segments that were deleted after its backup:
+  /// by healing, or with a deleted topic that has left the trash.
+  public boolean mayLackRemoteSegments(String cluster) {
+    return mayHaveUndoneHealing(cluster)
+        || faults
+            .restores(cluster)
+            .anyMatch(restore ->
+                isUndone(restore, cluster, "delete-topics")
+                    && isUndone(restore, cluster, "trash/restore", "trash/purge"));
+  }
+
+  private boolean isUndone(FaultLog.Restore restore, String cluster, String... actions) {
+    return all(actions)
+        .anyMatch(it ->
+            it.isAt(cluster)
+                && restore.backupNanos() < it.acceptedNanos
+                && it.sentNanos < restore.restoreNanos());
   }
 
   /// Healing deletes the remote segments of a diverged tail. A restore to the time before needs

@@ -38,9 +38,10 @@ import org.apache.kafka.common.requests.MetadataRequest;
 /// @param replica the source of the records: 0 for the leaders, otherwise that in-sync follower
 public record ClusterReader(Program program, ClusterAccess site, int replica) {
 
-  /// @param healingUndone whether the cluster may have deleted remote segments that it needs again
+  /// @param mayLackSegments whether the cluster may have deleted remote segments that it needs
+  ///   again
   /// @throws ApiException if a request fails
-  public ClusterView read(boolean healingUndone) {
+  public ClusterView read(boolean mayLackSegments) {
     HealthReport health = ownProblems(site.read(HealthReport.OPERATION, new NoParameters()));
     List<LinkStatus> links =
         ownLinks(program, site.read(LinkOperations.STATUS, new LinkQuery(null)));
@@ -66,7 +67,7 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
       for (var partition : topic.partitions()) {
         logs.put(
             new TopicPartition(Topology.sharedName(topic.name()), partition.partitionIndex()),
-            fetchReadable(healingUndone, health, topic, partition));
+            fetchReadable(mayLackSegments, health, topic, partition));
       }
     }
     return new ClusterView(site.name, health, links, reports, logs, acls(), listed);
@@ -116,7 +117,7 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
 
   /// Reads only the local records if `health` has announced the failure.
   private ClusterView.Contents fetchReadable(
-      boolean healingUndone,
+      boolean mayLackSegments,
       HealthReport health,
       MetadataResponseTopic topic,
       MetadataResponsePartition state) {
@@ -125,7 +126,7 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
     } catch (KafkaStorageException e) {
       var partition = new TopicPartition(topic.name(), state.partitionIndex());
       if (!ClusterView.reports(health, ClusterView.REMOTE_UNREADABLE, partition)
-          || !healingUndone) {
+          || !mayLackSegments) {
         throw e;
       }
       return site.fetchFrom(ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP, topic, state, replica);
@@ -150,7 +151,7 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
   public List<ClusterView.Contents> readRestored() {
     Map<TopicPartition, ClusterView.Contents> logs = new TreeMap<>(Requests.BY_NAME);
     for (var topic : topics(MetadataRequest.Builder.allTopics())) {
-      if (topic.name().contains(TrashCommands.RESTORED)
+      if (topic.name().contains(Program.SharedTopic.RESTORED)
           && program.topicNames().stream().anyMatch(topic.name()::contains)) {
         for (var state : topic.partitions()) {
           var partition = new TopicPartition(topic.name(), state.partitionIndex());

@@ -108,7 +108,7 @@ public final class ManagementCommands {
             link.peerOf(mirror),
             program.topicNames().stream().map(it -> it + wildcard).toList(),
             // A report stays incomplete while only the former primary has a selected topic.
-            wildcard.isEmpty() ? List.of() : List.of("*" + TrashCommands.RESTORED + "*"),
+            wildcard.isEmpty() ? List.of() : List.of("*" + Program.SharedTopic.RESTORED + "*"),
             List.of(),
             views,
             List.of(),

@@ -13,7 +13,6 @@ import org.apache.kafka.common.errors.ApiException;
 
 /// The changes of the trash. Topics are restored beside the originals, and keep all their records.
 final class TrashCommands {
-  static final String RESTORED = ".restored-";
 
   private TrashCommands() {}
 
@@ -27,7 +26,10 @@ final class TrashCommands {
             call ->
                 call.apply(
                     TrashOperations.RESTORE,
-                    restore(call.topic(), call.topic() + RESTORED + call.step.id(), List.of()))),
+                    restore(
+                        call.topic(),
+                        call.topic() + Program.SharedTopic.RESTORED + call.step.id(),
+                        List.of()))),
         new Command(
             TrashOperations.PURGE.name(),
             1,
@@ -60,7 +62,7 @@ final class TrashCommands {
       Predicate<TrashEntry> mayFail) {
     for (TrashEntry entry :
         site.read(TrashOperations.LIST, new NoParameters()).entries().reversed()) {
-      String target = entry.name() + RESTORED + entry.id();
+      String target = entry.name() + Program.SharedTopic.RESTORED + entry.id();
       if (!entry.isGroup()
           && wanted.test(entry)
           && !existing.contains(target)

@@ -31,6 +31,9 @@ public record Program(
     /// The partition that the copier writes to.
     public static final int OUTPUT = 3;
 
+    /// Is part of the name under which the operator restores a topic from the trash.
+    public static final String RESTORED = ".restored-";
+
     public SharedTopic(String name, int partitions) {
       this(name, partitions, Options.parse(""));
     }
