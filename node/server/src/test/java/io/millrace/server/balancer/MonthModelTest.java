@@ -129,7 +129,7 @@ class MonthModelTest {
         finishCopies();
         int step = settings.mode().repairs() && repair() ? 15 : DAY - minute % DAY;
         if (minute >= ZONE_OUTAGE && minute < ZONE_OUTAGE + 360) {
-          step = Math.min(step, 60);
+          step = Math.min(step, Math.min(60, ZONE_OUTAGE + 360 - minute));
         } else if (minute >= UPGRADE && minute < UPGRADE + 5 * BROKERS) {
           step = 5;
         }
