@@ -29,6 +29,7 @@ final class CrossChecks {
     identity(values, roles, problems);
     storage(values, problems);
     timing(values, problems, warnings);
+    RangeChecks.refuseUnworkable(values, roles, problems);
     warnings.addAll(RangeChecks.warnings(values, roles));
     connections(values, problems);
     PluginChecks.checkClasses(values, problems);

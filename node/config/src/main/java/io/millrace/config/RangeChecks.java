@@ -5,7 +5,8 @@ import java.util.List;
 /// Finds values that Kafka's definitions allow, but with which a node may not work.
 ///
 /// Whether one does harm depends on the node's roles, its machine and its existing topics, and
-/// release 0.6 accepted them all. So they never stop a start: only a new dynamic value is refused.
+/// release 0.6 accepted them all. So a new dynamic value is refused, but a start only if no
+/// controller can run with the value ([#refuseUnworkable]).
 public final class RangeChecks {
 
   /// The beginning of each warning.
@@ -23,14 +24,33 @@ public final class RangeChecks {
   /// The minimum of `segment.bytes`, below which an internal topic cannot be created.
   private static final int MIN_SEGMENT_BYTES = 1 << 20;
 
+  /// Kafka's Raft client adds a random part of the election timeout to it, as an `int`.
+  private static final int OVERFLOWING_ELECTION_TIMEOUT_MS = 1 << 30;
+
+  /// Each commit waits for the linger time, and a broker gives up its registration after a minute.
+  private static final int UNWORKABLE_QUORUM_LINGER_MS = 60_000;
+
+  private static final String ELECTION = "controller.quorum.election.timeout.ms";
+  private static final String LINGER = "controller.quorum.append.linger.ms";
   private static final String HEARTBEAT = "broker.heartbeat.interval.ms";
   private static final String SESSION = "broker.session.timeout.ms";
 
   private final KafkaValues values;
-  private final Problems problems = new Problems();
+  private final Problems problems;
 
-  private RangeChecks(KafkaValues values) {
+  private RangeChecks(KafkaValues values, Problems problems) {
     this.values = values;
+    this.problems = problems;
+  }
+
+  static void refuseUnworkable(KafkaValues values, Roles roles, Problems problems) {
+    var checks = new RangeChecks(values, problems);
+    if (roles.controller() && values.getInt(ELECTION) > OVERFLOWING_ELECTION_TIMEOUT_MS) {
+      checks.atMost(ELECTION, MAX_ELECTION_TIMEOUT_MS);
+    }
+    if (roles.controller() && values.getInt(LINGER) > UNWORKABLE_QUORUM_LINGER_MS) {
+      checks.atMost(LINGER, MAX_QUORUM_LINGER_MS);
+    }
   }
 
   static List<String> warnings(KafkaValues values, Roles roles) {
@@ -38,15 +58,15 @@ public final class RangeChecks {
   }
 
   static List<ConfigProblem> problems(KafkaValues values, Roles roles) {
-    var checks = new RangeChecks(values);
+    var checks = new RangeChecks(values, new Problems());
     checks.atLeast(HEARTBEAT, 1);
     checks.atLeast(SESSION, MIN_TIMEOUT_MS);
     checks.atLeast("request.timeout.ms", MIN_TIMEOUT_MS);
     checks.atLeast("controller.quorum.request.timeout.ms", MIN_TIMEOUT_MS);
     checks.atLeast("controller.quorum.fetch.timeout.ms", MIN_TIMEOUT_MS);
-    checks.atLeast("controller.quorum.election.timeout.ms", MIN_TIMEOUT_MS);
-    checks.atMost("controller.quorum.election.timeout.ms", MAX_ELECTION_TIMEOUT_MS);
-    checks.atMost("controller.quorum.append.linger.ms", MAX_QUORUM_LINGER_MS);
+    checks.atLeast(ELECTION, MIN_TIMEOUT_MS);
+    checks.atMost(ELECTION, MAX_ELECTION_TIMEOUT_MS);
+    checks.atMost(LINGER, MAX_QUORUM_LINGER_MS);
     checks.atLeast("log.flush.interval.ms", 0);
     checks.atLeast("log.flush.scheduler.interval.ms", 0);
     checks.atLeast("offset.metadata.max.bytes", 0);
