@@ -72,6 +72,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   /// The peer sends no more, but may still read.
   private boolean inputEnded;
 
+  /// The peer has ended TLS in order, so a write that fails is no error.
+  private boolean closeNotified;
+
   private boolean offerPosted;
   private @Nullable Throwable cause;
 
@@ -221,10 +224,10 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
 
   private void onInputEnd() {
     // After a close_notify, the TLS engine encrypts nothing more.
-    boolean mayWrite =
-        !(channel.pipeline().get(SslHandler.class) instanceof SslHandler ssl
-            && ssl.engine().isInboundDone());
-    inputEnded = !closed && mayWrite && handler.keepsOpenAfterInput();
+    closeNotified =
+        channel.pipeline().get(SslHandler.class) instanceof SslHandler ssl
+            && ssl.engine().isInboundDone();
+    inputEnded = !closed && !closeNotified && handler.keepsOpenAfterInput();
     if (inputEnded) {
       maybeCloseAfterInput();
     } else {
@@ -265,7 +268,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Conn
   private void finish() {
     closed = true;
     received.release();
-    Throwable why = cause != null ? cause : output.failure();
+    Throwable why = cause != null || closeNotified ? cause : output.failure();
     if (opened) {
       try {
         handler.onClose(why instanceof ClosedChannelException ? null : why);

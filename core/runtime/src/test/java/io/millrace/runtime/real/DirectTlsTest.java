@@ -184,6 +184,16 @@ class DirectTlsTest {
   }
 
   @Test
+  void aResponseAfterCloseNotifyIsNoFailure() throws IOException {
+    client.shutdownOutput();
+    assertThat(client.getInputStream().read()).isNegative();
+    server.send(random(200));
+    stage.await(server.run(_ -> {}));
+    socket.close();
+    assertThat(stage.await(server.closed)).isNull();
+  }
+
+  @Test
   void aCorruptRecordClosesTheConnection() throws IOException {
     corrupts = true;
     client.getOutputStream().write(random(100));
