@@ -6,6 +6,7 @@ import io.millrace.cli.command.AcceptOption;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.PlanOutput;
 import io.millrace.cli.init.CertificateName;
+import io.millrace.security.certificate.Certificates;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
@@ -14,6 +15,7 @@ import io.millrace.toolkit.cert.Authority;
 import io.millrace.toolkit.cert.Facts;
 import io.millrace.toolkit.cert.Hosts;
 import io.millrace.toolkit.cert.IssuedCertificates;
+import io.millrace.toolkit.cert.Pem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -114,6 +116,10 @@ final class CertCreate implements Callable<Integer> {
     } else {
       tell(authority, file, first);
     }
+    Pem.certificates(file).stream()
+        .flatMap(it -> Certificates.expiry(it).stream())
+        .forEach(
+            it -> console.note("warning: " + it + "; replace this CA with millrace cert ca add"));
     replaced.ifPresent(this::noteReplaced);
     return ExitCode.OK;
   }

@@ -2,10 +2,12 @@ package io.millrace.cli.init;
 
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
+import io.millrace.admin.text.ShellWords;
 import io.millrace.cli.command.AcceptOption;
 import io.millrace.cli.command.CommandGroup;
 import io.millrace.cli.init.Plan.Listener;
 import io.millrace.cli.init.Plan.Node;
+import io.millrace.security.certificate.Certificates;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.OwnerFile;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.utils.Utils;
@@ -182,7 +185,7 @@ public final class CaReplacement {
                     folder.adminCertificate(),
                     kept,
                     "present a certificate of the new CA, and would be rejected")
-                .and(applications(retired)));
+                .and(applications(withoutReissued(retired, kept))));
       }
       cas.store(kept, cas.ofApplications());
       List<Path> files = folder.distributeCas(plan);
@@ -191,17 +194,49 @@ public final class CaReplacement {
           files,
           installation(plan)
               + "Give %s to all applications and linked clusters."
-                  .formatted(cas.current().certificate()));
+                  .formatted(cas.current().certificate())
+              + revocations(withoutReissued(retired, kept), kept));
+    }
+
+    /// A CA with a new certificate for the same name and key remains the same CA.
+    private static List<X509Certificate> withoutReissued(
+        List<X509Certificate> retired, List<X509Certificate> kept) {
+      return retired.stream()
+          .filter(old ->
+              kept.stream()
+                  .noneMatch(it ->
+                      it.getPublicKey().equals(old.getPublicKey())
+                          && it.getSubjectX500Principal().equals(old.getSubjectX500Principal())))
+          .toList();
+    }
+
+    /// A client that sends a retired intermediate CA is still accepted if the nodes trust its
+    /// issuer.
+    private static String revocations(List<X509Certificate> retired, List<X509Certificate> kept) {
+      return retired.stream()
+          .filter(old -> kept.stream().anyMatch(it -> Certificates.isIssuedBy(old, it)))
+          .map(old ->
+              """
+
+              warning: the certificates of %s, including former super users', stay valid, because the nodes trust its issuer. After you have installed the files, revoke it:
+                millrace cert revoke %s --issuer %s --execute --profile NAME\
+              """
+                  .formatted(
+                      old.getSubjectX500Principal().getName(),
+                      Certificates.serial(old),
+                      ShellWords.word(old.getIssuerX500Principal().getName())))
+          .collect(Collectors.joining());
     }
 
     /// The applications whose valid certificates are all of a retired CA.
     private Review applications(List<X509Certificate> retired) {
       Map<String, Boolean> renewed = new TreeMap<>();
-      for (IssuedCertificates.Entry entry : new IssuedCertificates(directory).all()) {
+      var issued = new IssuedCertificates(directory);
+      for (IssuedCertificates.Entry entry : issued.all()) {
         Facts facts = Facts.of(entry.certificate(), Instant.now());
-        if (facts.daysLeft() >= 0) {
+        if (facts.daysLeft() >= 0 && !issued.isMarkedRevoked(entry.certificate())) {
           boolean stays =
-              retired.stream().noneMatch(it -> Signer.isIssuer(it, entry.certificate()));
+              retired.stream().noneMatch(it -> Certificates.isIssuedBy(entry.certificate(), it));
           renewed.merge(facts.subject(), stays, Boolean::logicalOr);
         }
       }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.CommandRun;
 import io.millrace.cli.profile.Profiles;
+import io.millrace.security.certificate.Certificates;
 import io.millrace.toolkit.cert.Authority;
 import io.millrace.toolkit.cert.Facts;
 import io.millrace.toolkit.cert.IssuedCertificates;
@@ -78,8 +79,7 @@ class FolderCommandsTest {
 
   @Test
   void clustersOfOneCaHaveDifferentSuperUsers() throws IOException {
-    Path chain = Files.writeString(home.resolve("chain.pem"), company("root") + company("rsa"));
-    String options = " --ca " + chain + " --ca-key " + COMPANY.resolve("rsa-pkcs1.pem");
+    String options = companyCa("rsa", "rsa-pkcs1");
     init("prod", "h1" + options);
     init("us", "h2" + options);
     succeeds("create admin --replace");
@@ -133,12 +133,10 @@ class FolderCommandsTest {
 
   @Test
   void aCaIsReplacedOnlyInOrderAndWithConsentForNodesThatAreDown() throws IOException {
-    int port;
-    try (var unused = new ServerSocket(0)) {
-      port = unused.getLocalPort();
-    }
-    init("prod", "127.0.0.1 --base-port " + port);
+    init("prod", "127.0.0.1 --base-port " + unusedPort());
     succeeds("create shop");
+    succeeds("create leaked");
+    new IssuedCertificates(home.resolve("prod")).markRevoked(leaf("prod/leaked.pem"));
     X509Certificate former = leaf("prod/ca.pem");
     String company = "ca add --ca %1$s/ec.pem --ca-key %1$s/ec-sec1.pem".formatted(COMPANY);
 
@@ -148,7 +146,7 @@ class FolderCommandsTest {
     assertThat(certificates("prod/127.0.0.1/ca.pem")).hasSize(2);
     assertThat(cert("ca retire").err()).contains("does not use the next CA");
     assertThat(cert("ca switch").err()).contains("--accept unknown");
-    assertThat(Signer.isIssuer(former, leaf("prod/admin.pem"))).isTrue();
+    assertThat(Certificates.isIssuedBy(leaf("prod/admin.pem"), former)).isTrue();
 
     Files.delete(new Authority(home.resolve("prod")).key());
     succeeds("ca switch --accept unknown");
@@ -157,7 +155,54 @@ class FolderCommandsTest {
     succeeds("ca retire --accept unknown");
 
     assertThat(FolderCas.names(certificates("prod/127.0.0.1/ca.pem"))).containsExactly("CN=ec");
-    assertThat(Signer.isIssuer(leaf("prod/ca.pem"), leaf("prod/127.0.0.1/node.pem"))).isTrue();
+    assertThat(Certificates.isIssuedBy(leaf("prod/127.0.0.1/node.pem"), leaf("prod/ca.pem")))
+        .isTrue();
+  }
+
+  @Test
+  void aRetiredIntermediateCaMustBeRevokedIfItsRootRemains() throws IOException {
+    init("prod", "127.0.0.1 --base-port " + unusedPort() + companyCa("rsa", "rsa-pkcs1"));
+    String serial = Certificates.serial(leaf("prod/ca.pem"));
+    succeeds("ca add" + companyCa("ec", "ec-sec1"));
+    succeeds("ca switch --accept unknown");
+
+    assertThat(succeeds("ca retire --accept unknown").err())
+        .contains("CN=rsa, including former super users', stay valid")
+        .containsPattern("millrace cert revoke " + serial + " --issuer '?CN=root");
+  }
+
+  @Test
+  void aReissuedCaKeepsItsApplications() throws IOException {
+    init("prod", "127.0.0.1 --base-port " + unusedPort() + companyCa("ec", "ec-sec1"));
+    succeeds("create shop");
+    succeeds("ca add" + companyCa("ec-reissued", "ec-sec1"));
+    succeeds("ca switch --accept unknown");
+
+    assertThat(succeeds("ca retire --accept unknown").err()).doesNotContain("cert revoke");
+    assertThat(certificates("prod/ca.pem"))
+        .isEqualTo(Pem.certificates(COMPANY.resolve("ec-reissued.pem")));
+  }
+
+  @Test
+  void anExpiredCaIsNamedWithItsRemedy() {
+    init("prod", "h1");
+    Path expired = COMPANY.resolve("ec-expired.pem");
+    new Authority(home.resolve("prod"))
+        .install(Signer.read(expired, COMPANY.resolve("ec-sec1.pem")), List.of());
+
+    assertThat(cert("renew").err()).contains("CN=ec is valid only", "millrace cert ca");
+    assertThat(succeeds("create shop").err()).contains("expired at", "millrace cert ca add");
+  }
+
+  private String companyCa(String name, String key) throws IOException {
+    Path chain = Files.writeString(home.resolve("chain.pem"), company("root") + company(name));
+    return " --ca " + chain + " --ca-key " + COMPANY.resolve(key + ".pem");
+  }
+
+  private static int unusedPort() throws IOException {
+    try (var unused = new ServerSocket(0)) {
+      return unused.getLocalPort();
+    }
   }
 
   private void init(String directory, String words) {

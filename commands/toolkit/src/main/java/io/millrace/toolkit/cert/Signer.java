@@ -1,8 +1,9 @@
 package io.millrace.toolkit.cert;
 
+import static io.millrace.security.certificate.Certificates.isIssuedBy;
+
 import io.millrace.toolkit.CommandFailure;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -38,24 +39,15 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
       chain.add(last);
       next =
           all.stream()
-              .filter(it -> !isIssuer(last, last) && !chain.contains(it) && isIssuer(it, last))
+              .filter(it -> !isIssuedBy(last, last) && !chain.contains(it) && isIssuedBy(last, it))
               .findFirst();
     }
     return chain;
   }
 
-  public static boolean isIssuer(X509Certificate issuer, X509Certificate certificate) {
-    try {
-      certificate.verify(issuer.getPublicKey());
-      return certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal());
-    } catch (GeneralSecurityException _) {
-      return false;
-    }
-  }
-
   /// Whether the chain ends with a root CA. OpenSSL's clients trust no other.
   public boolean hasRoot() {
-    return isIssuer(chain.getLast(), chain.getLast());
+    return isIssuedBy(chain.getLast(), chain.getLast());
   }
 
   /// @throws CommandFailure unless this is a CA that can issue certificates today
@@ -75,7 +67,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
                   name,
                   certificate.getNotBefore().toInstant(),
                   certificate.getNotAfter().toInstant()),
-          "get a current certificate from its owner");
+          "use a current CA; millrace cert ca --help shows how to replace a cluster's");
     }
   }
 
