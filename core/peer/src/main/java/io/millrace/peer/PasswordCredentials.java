@@ -26,6 +26,10 @@ public final class PasswordCredentials implements PeerCredentials {
     return mechanism;
   }
 
+  boolean isOfScramUser(String name) {
+    return !mechanism.equals(PLAIN) && user.equals(name);
+  }
+
   @Override
   public SaslTokens tokens(Entropy entropy, String host) {
     return mechanism.equals(PLAIN)

@@ -53,6 +53,11 @@ public final class Peers {
     return listener;
   }
 
+  /// Whether the connections authenticate as this SCRAM user.
+  public boolean usesScramUser(String name) {
+    return credentials instanceof PasswordCredentials password && password.isOfScramUser(name);
+  }
+
   /// What all connections have carried.
   public PeerTraffic traffic() {
     return traffic;

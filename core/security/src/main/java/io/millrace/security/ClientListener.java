@@ -1,14 +1,13 @@
 package io.millrace.security;
 
 import io.millrace.runtime.TlsSettings.ClientCertificate;
+import io.millrace.security.certificate.Certificates;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -59,7 +58,7 @@ public final class ClientListener {
   void requireOwnCa(KafkaPrincipal principal, SSLSession session) {
     if (protocol == SecurityProtocol.SSL
         && superUsers.contains(principal.toString())
-        && isOfApplicationCa(chain(session))) {
+        && isOfApplicationCa(Certificates.ofPeer(session))) {
       throw new KafkaException(
           principal + " is a super user, but its certificate is of " + ApplicationCas.LOCATION);
     }
@@ -96,7 +95,7 @@ public final class ClientListener {
 
   /// Counts a connection, until the result is run.
   Runnable connect(ClientIdentity identity, String mechanism, @Nullable SSLSession session) {
-    var client = new Client(identity.principal(), mechanism, chain(session));
+    var client = new Client(identity.principal(), mechanism, Certificates.ofPeer(session));
     connected.merge(
         client,
         new Connections(1, identity.address()),
@@ -111,15 +110,5 @@ public final class ClientListener {
   /// A copy, in no order.
   public List<Map.Entry<Client, Connections>> connected() {
     return List.copyOf(connected.entrySet());
-  }
-
-  private static List<X509Certificate> chain(@Nullable SSLSession session) {
-    try {
-      return session == null
-          ? List.of()
-          : Arrays.stream(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
-    } catch (SSLPeerUnverifiedException _) {
-      return List.of();
-    }
   }
 }

@@ -203,7 +203,7 @@ final class ManagementAssembly {
       NodeRevocations revocations) {
     var local =
         new LocalCredentials(
-            nodeId, () -> certificates.status(loop), revocations, image, path, loop);
+            nodeId, () -> certificates.status(loop), revocations, image, peers, path, loop);
     var nodes =
         new NodeFanOut(
             fanOut(NodeFanOut.TIMEOUT_MS), controllers, quorum, world.loops().getFirst());
@@ -215,9 +215,7 @@ final class ManagementAssembly {
     revoke.registerReports(registry);
     if (configs.node().roles().broker()) {
       registry.change(CredentialOperations.REVOKE, revoke);
-      registry.change(
-          CredentialOperations.DISCONNECT,
-          new DisconnectHandler(configs.node(), local, nodes, tokens));
+      registry.change(CredentialOperations.DISCONNECT, new DisconnectHandler(local, nodes, tokens));
     }
   }
 

@@ -11,12 +11,14 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -104,6 +106,44 @@ class CertificateFilesTest {
     reloadNow();
     await(() -> succeed("health --strict").contains("ca.crl cannot be read"));
     assertThat(cluster.accepts(cluster.context(listed), 1, "SSL")).isFalse();
+  }
+
+  @Test
+  void aRevokedCaThatIsStillInTheTrustStoreIsReported() throws Exception {
+    Path intermediate = Path.of("src/test/resources/company-ca/ec.pem");
+    Files.writeString(
+        cluster.authority.certificate(), Files.readString(intermediate), StandardOpenOption.APPEND);
+    cluster.start(1);
+
+    assertThat(cluster.run(admin, "cert revoke " + intermediate + " --execute").err())
+        .contains("remove it from the nodes' trust stores");
+    assertThat(succeed("health --strict"))
+        .contains(serial(intermediate) + ") is revoked, but the trust store still accepts");
+  }
+
+  @Test
+  void disconnectingTheUserOfAnyNodeNeedsConsent() throws Exception {
+    cluster.start(1);
+    succeed("user add node1");
+    succeed("user add node2");
+    cluster.stop(1);
+    cluster.issueNode(2, "127.0.0.1", 100);
+    for (int id = 1; id <= 2; id++) {
+      Map<String, String> node = id == 1 ? settings : cluster.configure(id, "broker");
+      node.merge("super.users", ";User:node1;User:node2", String::concat);
+      node.put("inter.broker.listener.name", "USERS");
+      node.put("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-512");
+      node.put(
+          "listener.name.users.scram-sha-512.sasl.jaas.config",
+          ScramLoginModule.class.getName() + " required username=node" + id + " password=secret;");
+      cluster.start(id);
+    }
+
+    for (int id = 1; id <= 2; id++) {
+      assertThat(cluster.run(admin, "user remove node" + id + " --disconnect --execute").err())
+          .contains("Nodes [" + id + "] authenticate", "--accept loses-access");
+    }
+    assertThat(succeed("user list")).contains("node1", "node2");
   }
 
   /// Any change of the broker's settings makes it read its files.

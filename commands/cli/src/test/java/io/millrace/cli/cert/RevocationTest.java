@@ -132,6 +132,16 @@ class RevocationTest {
   }
 
   @Test
+  void aMisspelledIssuerIsNotReportedAsRevoked() {
+    CommandRun refused = cluster.run(admin, "cert revoke 0a1b --issuer CN=Test --execute");
+
+    assertThat(refused.status()).isEqualTo(1);
+    assertThat(refused.err()).contains("In use: CN=Test CA", "--accept unknown");
+    succeed("cert revoke 0a1b --issuer CN=Test --execute --accept unknown");
+    succeed("cert revoke 0a1b --issuer cn=test\\20ca --execute");
+  }
+
+  @Test
   void aUserWithoutAlterOnTheClusterRevokesNothing() {
     Path guest = cluster.issue("guest", "guest", 100);
 

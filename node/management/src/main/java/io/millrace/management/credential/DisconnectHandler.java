@@ -4,45 +4,43 @@ import io.millrace.admin.credential.CredentialOperations.DisconnectPlan;
 import io.millrace.admin.credential.CredentialOperations.DisconnectRequest;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
-import io.millrace.config.NodeConfig;
 import io.millrace.management.credential.LocalCredentials.ScramNames;
 import io.millrace.spi.management.ChangeHandler;
 import io.millrace.spi.management.OperationContext;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Pattern;
-import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// Serves `users/disconnect`.
-public record DisconnectHandler(
-    NodeConfig config, LocalCredentials local, NodeFanOut nodes, DerivedTokens tokens)
+public record DisconnectHandler(LocalCredentials local, NodeFanOut nodes, DerivedTokens tokens)
     implements ChangeHandler<DisconnectRequest, DisconnectPlan> {
 
   @Override
   public CompletionStage<DisconnectPlan> plan(OperationContext context, DisconnectRequest request) {
     String user = request.user();
-    var login = Pattern.compile("username\\s*=\\s*[\"']?" + Pattern.quote(user) + "[\"'\\s;]");
-    boolean usedByNodes =
-        config.values().originals().entrySet().stream()
-            .anyMatch(it ->
-                it.getKey().endsWith(SaslConfigs.SASL_JAAS_CONFIG)
-                    && login.matcher(String.valueOf(it.getValue())).find());
-    Review review =
-        usedByNodes
-            ? Review.of(
-                Risk.of(
-                        Risk.Kind.LOSES_ACCESS,
-                        "user " + user,
-                        "The nodes authenticate with this name.")
-                    .requiringConsent())
-            : Review.SAFE;
-    return CompletableFuture.completedFuture(
-        new DisconnectPlan(user, tokens.ids(Set.of(user)), review));
+    return nodes
+        .collect(LocalCredentials.USES, new ScramNames(List.of(user)), local::uses)
+        .thenApply(report -> {
+          List<Integer> usedBy =
+              report.brokers().entrySet().stream()
+                  .filter(Map.Entry::getValue)
+                  .map(Map.Entry::getKey)
+                  .toList();
+          Review review =
+              usedBy.isEmpty()
+                  ? Review.SAFE
+                  : Review.of(
+                      Risk.of(
+                              Risk.Kind.LOSES_ACCESS,
+                              "user " + user,
+                              "Nodes " + usedBy + " authenticate with this name.")
+                          .requiringConsent());
+          return new DisconnectPlan(user, tokens.ids(Set.of(user)), review);
+        });
   }
 
   /// The connections close first, so that they create no further token.

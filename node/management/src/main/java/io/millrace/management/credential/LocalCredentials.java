@@ -6,6 +6,7 @@ import io.millrace.admin.api.Operation;
 import io.millrace.admin.credential.CertificateStatus;
 import io.millrace.metadata.identity.CertificateId;
 import io.millrace.network.request.connection.RequestPath;
+import io.millrace.peer.Peers;
 import io.millrace.runtime.EventLoop;
 import io.millrace.security.certificate.Revocations;
 import io.millrace.spi.management.OperationRegistry;
@@ -22,11 +23,13 @@ import org.apache.kafka.image.MetadataImage;
 /// The part of the credential operations that each broker and dedicated controller runs itself.
 ///
 /// @param status reports this node's certificates
+/// @param brokers this node's connections to brokers
 public record LocalCredentials(
     int nodeId,
     Supplier<CompletionStage<CertificateStatus>> status,
     Supplier<Revocations> revocations,
     Supplier<MetadataImage> image,
+    Peers brokers,
     RequestPath path,
     EventLoop loop) {
 
@@ -37,6 +40,9 @@ public record LocalCredentials(
   static final Operation<ScramNames, ClusterReport<Boolean>> DISCONNECT =
       Operation.internal("users/disconnect/local", ScramNames.class, new TypeReference<>() {});
 
+  static final Operation<ScramNames, ClusterReport<Boolean>> USES =
+      Operation.internal("users/used/local", ScramNames.class, new TypeReference<>() {});
+
   private static final int POLL_MS = 50;
   private static final int POLLS = (NodeFanOut.TIMEOUT_MS - 500) / POLL_MS;
 
@@ -46,6 +52,7 @@ public record LocalCredentials(
   public void register(OperationRegistry registry) {
     serve(registry, CertificateStatus.OPERATION.local(), _ -> status.get());
     serve(registry, CONFIRM, this::confirm);
+    serve(registry, USES, this::uses);
     serve(registry, DISCONNECT, this::disconnect);
   }
 
@@ -61,6 +68,11 @@ public record LocalCredentials(
   /// Completes when this node refuses the certificate.
   CompletionStage<Boolean> confirm(CertificateId id) {
     return await(() -> revocations.get().contains(id), "it has not received the revocation", POLLS);
+  }
+
+  /// Whether this node authenticates to brokers as one of these users.
+  CompletionStage<Boolean> uses(ScramNames users) {
+    return CompletableFuture.completedFuture(users.names.stream().anyMatch(brokers::usesScramUser));
   }
 
   /// Waits until the credentials are gone here, because the clients reconnect at once.

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
@@ -111,6 +112,18 @@ public record RevokeHandler(
                     resource,
                     "Nodes " + unchecked + " cannot report whether they use it."));
           }
+          Set<String> issuers = issuers(report);
+          if (certificate.subject().isEmpty()
+              && issuers.stream()
+                  .noneMatch(it -> id.equals(CertificateId.parse(id.serial(), it)))) {
+            risks.add(
+                Risk.of(
+                    Risk.Kind.UNKNOWN,
+                    resource,
+                    "No certificate in use has this issuer, so the revocation may have no effect. Copy the issuer from the audit log: OpenSSL prints a name's parts in reverse order. In use: "
+                        + String.join("; ", issuers)
+                        + "."));
+          }
           return new RevokePlan(
               certificate,
               tokens.ids(principals(certificate.subject())),
@@ -118,6 +131,16 @@ public record RevokeHandler(
               report.unavailable(),
               Review.of(risks.stream().map(Risk::requiringConsent).toList()));
         });
+  }
+
+  private static Set<String> issuers(ClusterReport<CertificateStatus> report) {
+    return report.brokers().values().stream()
+        .flatMap(node -> node.certificates().stream())
+        .flatMap(it ->
+            it.holder() == Holder.CA
+                ? Stream.of(it.issuer(), it.subject())
+                : Stream.of(it.issuer()))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// The user names that the SSL listeners give to a subject.

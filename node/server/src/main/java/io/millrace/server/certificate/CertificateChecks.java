@@ -84,6 +84,16 @@ public record CertificateChecks(
           .get()
           .refusal(tls.chain())
           .ifPresent(text -> findings.add(new Finding(true, text, "Install a new certificate")));
+      // A trusted CA need not be in a peer's chain, where revocations are looked up.
+      revocations
+          .get()
+          .refusal(tls.trusted())
+          .ifPresent(text ->
+              findings.add(
+                  new Finding(
+                      false,
+                      text + ", but the trust store still accepts that CA's certificates",
+                      "Remove it from the trust store, as with millrace cert ca retire")));
       tls.refusal()
           .ifPresent(text ->
               findings.add(
@@ -155,7 +165,9 @@ public record CertificateChecks(
                   "Run millrace cert renew, and install the new files. No restart is needed");
           case CA ->
               new Finding(
-                  false, text + ", and is a CA", "Replace the CA: see docs/secure/certificates.md");
+                  false,
+                  text + ", and is a CA",
+                  "Replace the CA: see docs/operate/maintenance.md#replace-the-ca");
           case CLIENT ->
               new Finding(
                   false,
