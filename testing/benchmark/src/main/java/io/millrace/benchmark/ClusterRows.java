@@ -16,6 +16,7 @@ import io.millrace.benchmark.busy.Neighbours;
 import io.millrace.benchmark.failover.Failover;
 import io.millrace.benchmark.failover.Failover.Fault;
 import io.millrace.benchmark.failover.Outages;
+import io.millrace.benchmark.fleet.CheckoutLoad;
 import io.millrace.benchmark.fleet.FleetLoad;
 import io.millrace.benchmark.keyed.KeyedClients;
 import io.millrace.benchmark.keyed.KeyedLoad;
@@ -85,6 +86,9 @@ final class ClusterRows {
         cluster("replicated-small", BatchLoad.wide(64, Map.of())).titled(small + requests),
         cluster("replicated-durable", BatchLoad.wide(64, Topic.DURABLE))
             .titled(small + ", flush.messages=1" + requests),
+        checkout("checkout", LoadShape.CHECKOUT, 33_334, CheckoutLoad::steady),
+        checkout("checkout-each", LoadShape.checkout(24, 24, 250, 0), 500, CheckoutLoad::steady),
+        checkout("checkout-kill", LoadShape.CHECKOUT, 33_334, CheckoutLoad::throughKill),
         cluster("transactions-small", each(TransactionalOrders::small))
             .titled(orders + "one producer commits one order per partition in each transaction"),
         cluster("transactions-pipeline", each(TransactionalOrders::pipeline))
@@ -210,6 +214,14 @@ final class ClusterRows {
 
   private static RowSpec cluster(String name, Nodes nodes, Row runner, Trait... traits) {
     return row(name, runner, traits).on(nodes).with(ALONE, SEQUENTIAL, BY_NAME, PRINTS_RUNS);
+  }
+
+  private static RowSpec checkout(
+      String name, LoadShape shape, int rate, Function<CheckoutLoad, Runner> runner) {
+    return cluster(name, trial -> runner.apply(new CheckoutLoad(trial, shape, rate)))
+        .titled(
+            "%s: %s x 3 replicas; %s orders/s"
+                .formatted(WITHOUT_TLS, shape.description(), Counts.grouped(rate)));
   }
 
   private static RowSpec link(String name, Runner runner) {

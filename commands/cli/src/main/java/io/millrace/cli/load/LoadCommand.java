@@ -45,6 +45,9 @@ public final class LoadCommand implements Callable<Integer> {
   private static final Set<String> MERGE_OPTIONS =
       Set.of("--merge", "--expect", "--json", "--html");
 
+  private static final List<String> NOT_IN_CHECKOUT =
+      List.of("--producers", "--groups", "--batch-records", "--keys", "--compression", "--threads");
+
   /// Client properties that the generator does not read, and the options that replace them.
   private static final Map<String, String> REPLACED_PROPERTIES =
       Map.of(
@@ -85,13 +88,20 @@ public final class LoadCommand implements Callable<Integer> {
     if (!merged.isEmpty()) {
       return merge() ? ExitCode.OK : ExitCode.FAILED;
     }
+    for (String option : NOT_IN_CHECKOUT) {
+      if (options.checkout && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw CommandFailure.usage(
+            option + " does not apply to --checkout",
+            "one Java producer sends the orders; -X sets the clients' properties");
+      }
+    }
     options.validate();
     Logging.forCommand(console.err());
     // The load has its own time-out, and an expired deadline would abandon its topic.
     Deadline.current().lift();
     Map<String, Object> config = client.connect();
     REPLACED_PROPERTIES.forEach((property, option) -> {
-      if (config.containsKey(property)) {
+      if (config.containsKey(property) && !options.checkout) {
         note("the client property " + property + " has no effect here; use " + option);
       }
     });
@@ -167,7 +177,12 @@ public final class LoadCommand implements Callable<Integer> {
 
   private void announce(LoadReport report, int replicas) {
     note(report.description);
-    double megabytes = options.firstRate() * options.recordBytes * replicas / 1e6;
+    double megabytes =
+        options.firstRate()
+            * options.shape().recordBytes()
+            * replicas
+            * (options.checkout ? 2 : 1)
+            / 1e6;
     note(
         options.search().isPresent()
             ? "the rate rises until the cluster misses the target, which slows its other clients"

@@ -29,6 +29,10 @@ final class LoadOptions {
   private static final int DEFAULT_COMMIT_INTERVAL_MS = 5_000;
   private static final int MAX_SECONDS = 86_400;
   private static final int MAX_THREADS = 32;
+  private static final int MAX_WORKERS = 1_000;
+
+  /// Well below the load's time-out and the producer's `transaction.timeout.ms`.
+  private static final int MAX_TRANSACTION_MS = 10_000;
 
   @Option(
       names = "--rate",
@@ -68,6 +72,13 @@ final class LoadOptions {
       description = "Load before the measurement; its records are checked too (default: 10).")
   double warmUpSeconds = 10;
 
+  @Option(
+      names = "--checkout",
+      description =
+          "Measure exactly-once transactions: --consumers workers (default: 2) turn orders into"
+              + " invoices, and commit every --commit-interval (default: 100; 0: each order).")
+  boolean checkout;
+
   @Option(names = "--producers", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}.")
   int producers = LoadShape.FLEET.producers();
 
@@ -93,8 +104,8 @@ final class LoadOptions {
   @Option(
       names = {"-p", "--partitions"},
       paramLabel = "N",
-      description = "Default: ${DEFAULT-VALUE}.")
-  int partitions = LoadShape.FLEET.partitions();
+      description = "Default: 200; with --checkout, 24.")
+  @Nullable Integer partitions;
 
   @Option(
       names = {"-r", "--replication-factor"},
@@ -105,8 +116,8 @@ final class LoadOptions {
   @Option(
       names = "--record-bytes",
       paramLabel = "BYTES",
-      description = "The size of a value (default: ${DEFAULT-VALUE}).")
-  int recordBytes = LoadShape.FLEET.recordBytes();
+      description = "The size of a value (default: 1000; with --checkout, 250).")
+  @Nullable Integer recordBytes;
 
   @Option(
       names = "--batch-records",
@@ -157,8 +168,12 @@ final class LoadOptions {
     require("--replication-factor", replicas, 1, Short.MAX_VALUE);
     require("--record-bytes", recordBytes, Batches.MIN_VALUE_BYTES, MAX_RECORD_BYTES);
     require("--threads", threads, 1, MAX_THREADS);
-    require("--groups", groups, 0, MAX_COUNT / partitions);
-    require("--commit-interval", commitIntervalMs, 1, 1_000 * MAX_SECONDS);
+    require("--groups", groups, 0, MAX_COUNT / partitions());
+    require(
+        "--commit-interval",
+        commitIntervalMs,
+        checkout ? 0 : 1,
+        checkout ? MAX_TRANSACTION_MS : 1_000 * MAX_SECONDS);
     require("--batch-records", batchRecords, 1, MAX_COUNT);
     require("--keys", keys, 0, Keys.MAX_COUNT);
     expectation().ifPresent(this::validate);
@@ -190,7 +205,9 @@ final class LoadOptions {
           "--consumers %d cannot form %d groups".formatted(consumers, groups),
           "--consumers counts the members of all groups");
     }
-    if (commitIntervalMs != null && groups == 0) {
+    if (checkout) {
+      require("--consumers", shape.consumers(), 1, Math.min(MAX_WORKERS, shape.partitions()));
+    } else if (commitIntervalMs != null && groups == 0) {
       throw CommandFailure.usage("--commit-interval needs --groups", "add --groups 1");
     }
     if (shape.batch().maxBytes() > MAX_BATCH_BYTES) {
@@ -216,7 +233,23 @@ final class LoadOptions {
     }
   }
 
+  private int partitions() {
+    return Objects.requireNonNullElse(partitions, defaults().partitions());
+  }
+
+  private LoadShape defaults() {
+    return checkout ? LoadShape.CHECKOUT : LoadShape.FLEET;
+  }
+
   LoadShape shape() {
+    int valueBytes = Objects.requireNonNullElse(recordBytes, defaults().recordBytes());
+    if (checkout) {
+      return LoadShape.checkout(
+          Objects.requireNonNullElse(consumers, Math.min(defaults().consumers(), partitions())),
+          partitions(),
+          valueBytes,
+          Objects.requireNonNullElse(commitIntervalMs, defaults().commitIntervalMs()));
+    }
     CompressionType codec =
         Stream.of(CompressionType.values())
             .filter(type -> type.name.equalsIgnoreCase(compression))
@@ -226,9 +259,9 @@ final class LoadOptions {
                     "--compression " + compression, "allowed: none, gzip, snappy, lz4, zstd"));
     return new LoadShape(
         producers,
-        Objects.requireNonNullElse(consumers, (groups == 0 ? 2 : groups) * partitions),
-        partitions,
-        new BatchFormat(recordBytes, batchRecords, keys, codec),
+        Objects.requireNonNullElse(consumers, (groups == 0 ? 2 : groups) * partitions()),
+        partitions(),
+        new BatchFormat(valueBytes, batchRecords, keys, codec),
         groups,
         groups == 0 ? 0 : Objects.requireNonNullElse(commitIntervalMs, DEFAULT_COMMIT_INTERVAL_MS));
   }

@@ -63,6 +63,7 @@ final class LoadReport {
     setup.put("batch_records", shape.batch().records());
     setup.put("keys", shape.batch().keys());
     setup.put("compression", shape.batch().compression().name);
+    setup.put("checkout", shape.isCheckout());
     setup.put("config", settings);
     return new LoadReport(
         "topic %s: %s x %s".formatted(topic, shape.description(), Counts.of(replicas, "replica")),
@@ -114,7 +115,10 @@ final class LoadReport {
     }
     lines.add(verdict.description());
     if (commits > 0) {
-      lines.add(Counts.of(commits, "offset commit"));
+      lines.add(
+          Counts.of(
+              commits,
+              Boolean.TRUE.equals(setup.get("checkout")) ? "transaction" : "offset commit"));
     }
     if (expectation != null) {
       lines.add((problem().isEmpty() ? "met: " : "not met: ") + expectation.description());

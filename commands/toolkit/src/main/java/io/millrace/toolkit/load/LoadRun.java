@@ -6,7 +6,9 @@ import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.client.Brokers;
 import io.millrace.toolkit.client.Failures;
+import io.millrace.toolkit.load.checkout.Checkout;
 import io.millrace.toolkit.load.client.Fleet;
+import io.millrace.toolkit.load.client.LoadClients;
 import io.millrace.toolkit.load.client.LoadShape;
 import io.millrace.toolkit.load.client.Tally;
 import io.millrace.toolkit.load.client.Verdict;
@@ -42,10 +44,14 @@ public final class LoadRun implements AutoCloseable {
   private final Duration timeout;
   private final Admin admin;
   private final LoadTopic topic;
+
+  /// Created only for a checkout.
+  private final LoadTopic invoices;
+
   private final LoadGroups groups;
   private final Timeline timeline = new Timeline();
   private final Tally tally = new Tally();
-  private volatile @Nullable Fleet fleet;
+  private volatile @Nullable LoadClients fleet;
   private volatile String progress = "connecting";
   private volatile boolean isDeleted;
   private boolean hasStalled;
@@ -71,6 +77,7 @@ public final class LoadRun implements AutoCloseable {
     consenting.put("request.timeout.ms", timeoutMs);
     admin = Failures.call("client properties", () -> Admin.create(consenting));
     topic = new LoadTopic(admin, topicPrefix);
+    invoices = new LoadTopic(admin, topicPrefix + "invoices-");
     groups = new LoadGroups(admin, topic.name(), shape.groups());
   }
 
@@ -108,6 +115,9 @@ public final class LoadRun implements AutoCloseable {
     ClientResources.require(shape, brokers, protocol.contains("SSL"));
     progress = "creating topic " + topic.name();
     topic.create(shape.partitions(), factor, settings);
+    if (shape.isCheckout()) {
+      invoices.create(shape.partitions(), factor, settings);
+    }
     return factor;
   }
 
@@ -121,14 +131,13 @@ public final class LoadRun implements AutoCloseable {
 
   /// Returns when all clients are connected, all groups have formed, and all leaders serve fetches.
   public void connect(int threads) {
-    long progressNanos = System.nanoTime();
-    Optional<TopicDescription> described = topic.describe();
-    while (described.isEmpty()) {
-      pause(progressNanos, ExitCode.UNREACHABLE);
-      described = topic.describe();
-    }
-    var clients = new Fleet(config, admin, described.get(), shape, threads);
+    TopicDescription described = awaitLeader(topic);
+    LoadClients clients =
+        shape.isCheckout()
+            ? new Checkout(config, shape, topic.name(), awaitLeader(invoices).name())
+            : new Fleet(config, admin, described, shape, threads);
     fleet = clients;
+    long progressNanos = System.nanoTime();
     long fewest = Long.MAX_VALUE;
     for (long unready = clients.unready(); unready > 0; unready = clients.unready()) {
       progress = "opening " + Counts.of(unready, "connection");
@@ -138,6 +147,16 @@ public final class LoadRun implements AutoCloseable {
       }
       pause(progressNanos, ExitCode.UNREACHABLE);
     }
+  }
+
+  private TopicDescription awaitLeader(LoadTopic created) {
+    long startNanos = System.nanoTime();
+    Optional<TopicDescription> described = created.describe();
+    while (described.isEmpty()) {
+      pause(startNanos, ExitCode.UNREACHABLE);
+      described = created.describe();
+    }
+    return described.get();
   }
 
   public Step run(double rate, double seconds) {
@@ -174,7 +193,7 @@ public final class LoadRun implements AutoCloseable {
 
   /// @param endsEarly called after each sample; it may read the [#timeline]
   public Step run(double rate, double seconds, BooleanSupplier endsEarly) {
-    Fleet clients = Objects.requireNonNull(fleet, "not connected");
+    LoadClients clients = Objects.requireNonNull(fleet, "not connected");
     String label = Counts.grouped(Math.round(rate)) + " records/s";
     timeline.mark(label);
     tally.reset();
@@ -183,7 +202,7 @@ public final class LoadRun implements AutoCloseable {
     stepStartMs = System.currentTimeMillis();
     clients.start(rate / shape.batch().records(), batches(rate, seconds));
     long progressNanos = startNanos;
-    for (var backlog = new Fleet.Backlog(true, false, 0); !backlog.isEmpty(); ) {
+    for (var backlog = new LoadClients.Backlog(true, false, 0); !backlog.isEmpty(); ) {
       pause(progressNanos, ExitCode.FAILED);
       long acknowledged = tally.acknowledged();
       long lag = backlog.lag();
@@ -204,7 +223,7 @@ public final class LoadRun implements AutoCloseable {
     return Step.of(rate, nanos / 1e9, tally, (double) busiest / nanos);
   }
 
-  private void sample(Fleet clients, String label) {
+  private void sample(LoadClients clients, String label) {
     clients.collect(interval -> {
       tally.add(interval);
       timeline.add(interval);
@@ -236,7 +255,7 @@ public final class LoadRun implements AutoCloseable {
                   timeout.toSeconds(),
                   progress,
                   Optional.ofNullable(fleet)
-                      .flatMap(Fleet::lastProblem)
+                      .flatMap(LoadClients::lastProblem)
                       .map(problem -> "; the last error was from " + problem)
                       .orElse("")),
           "check the cluster and its advertised listeners, or raise --timeout");
@@ -253,7 +272,7 @@ public final class LoadRun implements AutoCloseable {
   ///
   /// @return the number of commits so far
   public long commit() {
-    Fleet clients = Objects.requireNonNull(fleet, "not connected");
+    LoadClients clients = Objects.requireNonNull(fleet, "not connected");
     progress = "committing offsets";
     for (long startNanos = System.nanoTime(); clients.flushCommits() > 0; ) {
       pause(startNanos, ExitCode.FAILED);
@@ -271,7 +290,7 @@ public final class LoadRun implements AutoCloseable {
 
   /// The check of all steps so far. Call it between steps, or after [#stop].
   public Verdict verdict() {
-    return fleet instanceof Fleet clients
+    return fleet instanceof LoadClients clients
         ? clients.verdict(hasStalled)
         : new Verdict(0, 0, 0, 0, 0, 0);
   }
@@ -286,7 +305,7 @@ public final class LoadRun implements AutoCloseable {
 
   /// Disconnects the clients.
   public void stop() {
-    if (fleet instanceof Fleet clients) {
+    if (fleet instanceof LoadClients clients) {
       clients.close();
     }
   }
@@ -308,6 +327,7 @@ public final class LoadRun implements AutoCloseable {
         isDeleted = true;
         groups.delete();
       }
+      invoices.delete();
     } finally {
       admin.close(Duration.ZERO);
     }

@@ -10,6 +10,7 @@ import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LoadCommandTest {
   @RegisterExtension static final Broker BROKER = Broker.judged();
@@ -44,6 +47,27 @@ class LoadCommandTest {
     assertThat(report.path("result").path("p99_ms").asDouble()).isPositive();
     assertThat(page).content().contains("<svg", "0 lost");
     Await.untilTrue("only its topic is gone", () -> topics(existing).equals(List.of(existing)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void aCheckoutGivesEachOrderOneInvoice(int commitIntervalMs) throws IOException {
+    String prefix = Suite.unique("checkout");
+    String options =
+        "load --checkout -p 4 --rate 50 --duration 1 --warm-up 0 --json --topic-prefix %s --commit-interval %d";
+    Program.Ended ended = BROKER.run(options.formatted(prefix, commitIntervalMs).split(" "));
+
+    JsonNode report = new ObjectMapper().readTree(ended.out());
+    long orders = report.path("check").path("acknowledged").asLong();
+    assertThat(orders)
+        .as(ended.err())
+        .isEqualTo(50 - report.path("result").path("unsent").asLong(-1));
+    assertThat(Stream.of("lost", "duplicated", "corrupt", "unread"))
+        .allMatch(fault -> report.path("check").path(fault).asLong(-1) == 0);
+    // A worker may count its last commit just after the invoice was read.
+    assertThat(report.path("commits").asLong())
+        .isBetween(commitIntervalMs == 0 ? orders - 2 : 1, orders);
+    Await.untilTrue("both topics are gone", () -> topics(prefix).isEmpty());
   }
 
   @Test

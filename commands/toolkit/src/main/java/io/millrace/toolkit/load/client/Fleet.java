@@ -16,10 +16,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 
-/// All clients of a load, on several loops. One thread controls it; any may close it.
-///
-/// Its methods throw [CommandFailure] once a client has met an error that no retry overcomes.
-public final class Fleet implements AutoCloseable {
+/// The clients of a load of single batches, on several loops.
+public final class Fleet implements LoadClients {
   private static final long START_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final LoadShape shape;
@@ -27,17 +25,6 @@ public final class Fleet implements AutoCloseable {
   private final List<LoadLoop> loops = new ArrayList<>();
   private Tally spare = new Tally();
   private long acknowledged;
-
-  /// What a step still waits for.
-  ///
-  /// @param isSending whether records remain to be sent or acknowledged
-  /// @param isWaiting whether any of them is due already
-  /// @param lag the acknowledged offsets that consumers have yet to read
-  public record Backlog(boolean isSending, boolean isWaiting, long lag) {
-    public boolean isEmpty() {
-      return !isSending && lag == 0;
-    }
-  }
 
   /// Starts to connect.
   ///
@@ -70,12 +57,12 @@ public final class Fleet implements AutoCloseable {
     }
   }
 
-  /// The connections that cannot carry load yet.
+  @Override
   public long unready() {
     return loops.stream().mapToLong(loop -> loop.call(loop::unready)).sum();
   }
 
-  /// Makes this many batches due, at `rate` per second from now.
+  @Override
   public void start(double rate, long batches) {
     long startNanos = LoadLoop.nowNanos() + START_DELAY_NANOS;
     for (int i = 0; i < loops.size(); i++) {
@@ -85,17 +72,17 @@ public final class Fleet implements AutoCloseable {
     }
   }
 
-  /// No further record becomes due.
+  @Override
   public void cancel() {
     loops.forEach(loop -> loop.execute(loop.producers::cancel));
   }
 
-  /// Has the groups commit their positions, and returns how many members have yet to do so.
+  @Override
   public long flushCommits() {
     return sumOverMembers(member -> member.flush() ? 0 : 1);
   }
 
-  /// The acknowledged OffsetCommit requests so far.
+  @Override
   public long commits() {
     return sumOverMembers(member -> member.commits);
   }
@@ -107,6 +94,7 @@ public final class Fleet implements AutoCloseable {
         .sum();
   }
 
+  @Override
   public Backlog backlog() {
     boolean isSending = false;
     boolean isWaiting = false;
@@ -117,8 +105,8 @@ public final class Fleet implements AutoCloseable {
             raise(endOffsets, loop.producers.endOffsets());
             return new Backlog(!loop.producers.isDone(), loop.producers.isWaiting(), 0);
           });
-      isSending |= own.isSending;
-      isWaiting |= own.isWaiting;
+      isSending |= own.isSending();
+      isWaiting |= own.isWaiting();
     }
     long lag =
         loops.stream().mapToLong(loop -> loop.call(() -> loop.consumers.lag(endOffsets))).sum();
@@ -129,7 +117,7 @@ public final class Fleet implements AutoCloseable {
     Arrays.setAll(offsets, partition -> Math.max(offsets[partition], others[partition]));
   }
 
-  /// Passes on what each loop has counted since the last call. The tally is reused afterwards.
+  @Override
   public void collect(Consumer<Tally> receiver) {
     for (LoadLoop loop : loops) {
       spare = loop.swapTally(spare);
@@ -139,21 +127,17 @@ public final class Fleet implements AutoCloseable {
     }
   }
 
-  /// The CPU time of each loop so far.
+  @Override
   public long[] cpuNanos() {
     return loops.stream().mapToLong(LoadLoop::cpuNanos).toArray();
   }
 
-  /// The last error that a client has retried after.
+  @Override
   public Optional<String> lastProblem() {
     return loops.stream().map(LoadLoop::lastProblem).filter(text -> !text.isEmpty()).findFirst();
   }
 
-  /// Compares what the consumers have read with what was acknowledged. Call it with an empty
-  /// backlog, or after [#close].
-  ///
-  /// @param hasStalled whether the consumers have made no progress for a long time. Only then does
-  ///   a leader's lower end offset show a loss: it lags briefly after an election.
+  @Override
   public Verdict verdict(boolean hasStalled) {
     long[] endOffsets = endOffsets();
     long uncollected = loops.stream().mapToLong(loop -> loop.tally.acknowledged).sum();
@@ -172,7 +156,7 @@ public final class Fleet implements AutoCloseable {
     return verdict;
   }
 
-  /// By partition, the offset behind the last acknowledged record. Call it as [#verdict].
+  @Override
   public long[] endOffsets() {
     long[] endOffsets = new long[shape.partitions()];
     loops.forEach(loop -> raise(endOffsets, loop.producers.endOffsets()));

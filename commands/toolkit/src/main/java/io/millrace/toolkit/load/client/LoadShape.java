@@ -8,16 +8,39 @@ import io.millrace.toolkit.load.wire.BatchFormat;
 /// @param consumers over all groups; consumer `c` is a member of group `c % groups`
 /// @param groups each reads every partition. With 0, a consumer reads one partition, or several if
 ///   there are fewer consumers than partitions.
-/// @param commitIntervalMs 0 if the consumers neither join their groups nor commit
+/// @param commitIntervalMs 0 if the consumers neither join their groups nor commit. In a checkout,
+///   0 commits each order
+/// @param isCheckout whether the consumers are workers, which write an invoice for each record in
+///   transactions
 public record LoadShape(
     int producers,
     int consumers,
     int partitions,
     BatchFormat batch,
     int groups,
-    int commitIntervalMs) {
+    int commitIntervalMs,
+    boolean isCheckout) {
   /// The load of the benchmark's row `fleet`, and the default of `millrace load`.
   public static final LoadShape FLEET = new LoadShape(1_000, 400, 200, 1_000);
+
+  /// The benchmark's row `checkout`, and the default of `millrace load --checkout`.
+  public static final LoadShape CHECKOUT = checkout(2, 24, 250, 100);
+
+  public LoadShape(
+      int producers,
+      int consumers,
+      int partitions,
+      BatchFormat batch,
+      int groups,
+      int commitIntervalMs) {
+    this(producers, consumers, partitions, batch, groups, commitIntervalMs, false);
+  }
+
+  public static LoadShape checkout(
+      int workers, int partitions, int orderBytes, int commitIntervalMs) {
+    return new LoadShape(
+        1, workers, partitions, BatchFormat.single(orderBytes), 1, commitIntervalMs, true);
+  }
 
   /// One record per request, and no groups.
   public LoadShape(int producers, int consumers, int partitions, int recordBytes) {
@@ -69,6 +92,14 @@ public record LoadShape(
   }
 
   public String description() {
+    if (isCheckout) {
+      return "orders of %s B become invoices in the transactions of %s, with a commit %s, %s"
+          .formatted(
+              Counts.grouped(recordBytes()),
+              Counts.of(consumers, "worker"),
+              commitIntervalMs == 0 ? "for each order" : "every " + commitIntervalMs + " ms",
+              Counts.of(partitions, "partition"));
+    }
     return "%s with acks=all and %s, %s%s, %s"
         .formatted(
             Counts.of(producers, "idempotent producer"),

@@ -16,7 +16,16 @@ public final class Tally {
   long retries;
   long throttled;
 
-  void addLatency(long nanos, long count) {
+  public void addAcknowledged() {
+    acknowledged++;
+  }
+
+  public void addUnsent(long count, long waitedNanos) {
+    unsent += count;
+    addLatency(waitedNanos, count);
+  }
+
+  public void addLatency(long nanos, long count) {
     latencyMicros.recordValueWithCount(micros(nanos), count);
   }
 
