@@ -35,5 +35,6 @@ final class BatchLoad {
     new Samples("warm-up", 1).take(20, many).take(2 * PARTITIONS, one);
     new Samples("one-batch", 1).take(SAMPLES, one).print();
     new Samples("many-batches", PARTITIONS).take(SAMPLES / 3, many).print();
+    TransactionLoad.run();
   }
 }
