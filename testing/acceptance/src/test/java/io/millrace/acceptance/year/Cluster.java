@@ -286,8 +286,24 @@ final class Cluster implements AutoCloseable {
     commands.forEach(it -> run("%s", it.group(1).strip()));
   }
 
+  /// Waits until all nodes and replicas are back.
   void awaitHealthy() {
-    run("health --strict --wait %s", Wait.PATIENCE.toSeconds());
+    if (isUpgraded()) {
+      run("health --strict --wait %s", Wait.PATIENCE.toSeconds());
+      return;
+    }
+    Wait.until(
+        "the cluster is whole",
+        () -> json("health"),
+        it ->
+            it.path("healthy").asBoolean()
+                && it.path("under_replicated").asInt() == 0
+                && !it.path("problems").toString().contains("broker_away"));
+  }
+
+  /// Until then `health --strict` fails, because older brokers lack some of its checks.
+  boolean isUpgraded() {
+    return hosts.stream().allMatch(it -> it.version == Version.CURRENT);
   }
 
   /// The partitions of all topics, including internal ones.

@@ -130,6 +130,7 @@ final class Failures {
           "the replicas of " + host + " are replaced",
           () -> cluster.replicasOn(host),
           List::isEmpty);
+      host.repaired = true;
     } catch (AssertionError e) {
       throw new AssertionError(e.getMessage() + "\n" + cluster.attempt("health").out(), e);
     } finally {

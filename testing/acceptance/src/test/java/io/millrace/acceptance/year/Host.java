@@ -27,6 +27,9 @@ final class Host {
   final boolean controller;
   Version version;
 
+  /// Whether its replicas were ever repaired in its absence.
+  boolean repaired;
+
   private final Site site;
   private final Path home;
   private Program.@Nullable Running process;

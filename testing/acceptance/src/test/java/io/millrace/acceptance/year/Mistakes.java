@@ -102,8 +102,15 @@ final class Mistakes {
     }
     awaitEntry(site, topic, cause);
     site.ledger.required(topic).forEach(it -> site.ledger.require(copy, it));
-    runbook.with("orders", topic).run("trash restore");
+    Program.Ended restore = runbook.with("orders", topic).attempt("trash restore");
+    if (cause.equals("compaction") && restore.err().contains("--accept loses-records")) {
+      // Restarted replicas may assume gaps in their copies. The ledger still requires all records.
+      restore = runbook.attempt("trash restore", "--accept", "loses-records");
+    }
+    restore.expectSuccess();
     site.otherTopics.add(copy);
+    // An entry that stays would be taken for that of the next mistake. There may be none.
+    site.primary.attempt("trash purge %s --execute --accept loses-records", topic);
     var restored = Audit.read(site.primary, site.applicationClients(), List.of(copy)).get(copy);
     runbook.run("topic describe");
     site.ledger.compare(copy, restored, false);

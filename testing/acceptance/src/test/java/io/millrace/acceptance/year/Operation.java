@@ -36,9 +36,11 @@ enum Operation {
       "operate/balance.md#Remove a broker"),
   NEW_PARTITION(Scaling::addPartitions, _ -> true, Scaling.BALANCE),
   BACKUP(Disasters::restoreBackup, _ -> true, "operate/backup.md#Backups"),
+
+  /// Only once: afterwards the store has the backups of several clusters.
   LOST_CLUSTER(
       Disasters::loseCluster,
-      it -> it.shape.tiered(),
+      it -> it.shape.tiered() && it.primary.name.equals("prod"),
       "operate/recovery.md#Everything is lost but the bucket"),
   DRILL(Links::drill, it -> it.mirror != null, Links.DRILL),
   FAILOVER(

@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 
 /// The only in-sync replica of a partition is away, and the operator elects a stale one. When the
 /// broker returns, possibly after its repair, the records that only it has must be in the trash, or
-/// in a folder that `health` names.
+/// in a stray folder that `health` reports.
 final class UncleanElection {
   private static final String TOPIC = "clicks";
   private static final String RESTORED = TOPIC + "-restored";
@@ -85,9 +85,10 @@ final class UncleanElection {
     Cluster cluster = site.primary;
     Callable<List<String>> entries = () -> Mistakes.entries(site, TOPIC, "unclean_election");
     Wait.until(
-        "the trash or health names the last copy of " + lastCopies.size() + " records",
+        "the trash or health reports the last copy of " + lastCopies.size() + " records",
         () -> !entries.call().isEmpty() || strayFolder(cluster, host).isPresent());
-    if (strayFolder(cluster, host).orElse(null) instanceof Path folder) {
+    if (Mistakes.entries(site, TOPIC, "unclean_election").isEmpty()) {
+      Path folder = strayFolder(cluster, host).orElseThrow();
       String dump =
           site.run(List.of("log", "dump", "--records", "" + folder), "").expectSuccess().out();
       assertThat(dump).contains(lastCopies.stream().map(it -> "record-" + it.id() + ".").toList());
@@ -99,11 +100,14 @@ final class UncleanElection {
     Mistakes.erase(site, RESTORED);
   }
 
+  /// `health` reports each directory with stray folders, but names only the largest of them.
   private static Optional<Path> strayFolder(Cluster cluster, Host host) throws IOException {
     String problems = cluster.json("health").path("problems").toString();
     return host.folders()
         .filter(it -> it.getFileName().toString().matches(PARTITION + "\\..*-stray"))
-        .filter(it -> problems.contains(it.getFileName().toString()))
+        .filter(_ -> problems.contains("space_unused"))
+        .filter(
+            it -> problems.contains(host.address + "/" + it.getParent().getParent().getFileName()))
         .findFirst();
   }
 }

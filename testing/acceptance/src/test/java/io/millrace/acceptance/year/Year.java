@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.opentest4j.TestAbortedException;
 
 /// One seed's run. It continues after a finding as long as the cluster becomes healthy again.
 final class Year {
@@ -120,6 +121,8 @@ final class Year {
     try {
       step.run();
       return true;
+    } catch (TestAbortedException e) {
+      throw e;
     } catch (IOException | RuntimeException | AssertionError e) {
       String place =
           Stream.of(e.getStackTrace())
