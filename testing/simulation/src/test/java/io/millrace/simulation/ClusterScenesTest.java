@@ -28,6 +28,7 @@ import io.millrace.simulation.scene.RestoreSourceScenes;
 import io.millrace.simulation.scene.SafeRestoreScenes;
 import io.millrace.simulation.scene.SettingLimitScenes;
 import io.millrace.simulation.scene.SilentPeerScenes;
+import io.millrace.simulation.scene.SlowLinkScenes;
 import io.millrace.simulation.scene.ThrottleScenes;
 import io.millrace.simulation.scene.TierRecoveryScenes;
 import io.millrace.simulation.scene.TopicNameScenes;
@@ -103,6 +104,7 @@ class ClusterScenesTest {
         LeaderLeaseScenes.class,
         PausedLeaderScenes.class,
         SilentPeerScenes.class,
+        SlowLinkScenes.class,
         IsolatedCoordinatorScenes.class,
         BusyLoopScenes.class);
   }

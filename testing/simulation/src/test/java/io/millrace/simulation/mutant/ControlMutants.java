@@ -145,12 +145,19 @@ final class ControlMutants {
                 "nodes=1 durability=page-cache seconds=6 " + Mutant.PLAIN + " faults=none",
                 in("metadata.broker.ProducerIds", "next").doesNotStore("nextId"))
             .caught(1, Mutant.REPEATED),
+        SceneMutants.of(
+            "time-outs do not follow the links",
+            "SlowLinkScenes.theControllersElectALeaderAfterEachCrash",
+            in("peer.RoundTrip", "longestNanos").returns(0L)),
         Mutant.of(
-                "time-outs do not follow the links",
-                "nodes=3 durability=page-cache seconds=60 workloads=idempotent,reader"
-                    + " faults=slow-link",
-                in("peer.RoundTrip", "longestNanos").returns(0L))
-            .caught(19, Mutant.TAKEN_FOR_DEAD),
+                "round trips are not measured",
+                // Every metadata fetch of the slow node times out, so it falls behind.
+                """
+                scenario nodes=3 durability=page-cache seconds=20 workloads=idempotent faults=slow-link
+                step 0 at 1 east slow-link node=1 other=2 for=18 detail=400
+                """,
+                in("peer.RoundTrip", "answered").isEmpty())
+            .caught(1, Mutant.TAKEN_FOR_DEAD),
         Mutant.of(
                 "an unclean restart stays in sync",
                 // The node stays electable only if the ISR falls below its minimum without it.

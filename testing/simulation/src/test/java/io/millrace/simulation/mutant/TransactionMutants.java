@@ -55,12 +55,11 @@ final class TransactionMutants {
                 ANY + "none",
                 in("coordination.transaction.TransactionCoordinator", "abortTimedOut").isEmpty())
             .caught(1, Mutant.STUCK),
-        Mutant.of(
-                "forgets what a former coordinator decided",
-                ANY + "kill",
-                in("coordination.transaction.TransactionCoordinator$Surroundings", "onLoaded")
-                    .doesNotCall("resume"))
-            .caught(5, Mutant.STUCK),
+        SceneMutants.of(
+            "forgets what a former coordinator decided",
+            "TrashTransactionScenes.aNewCoordinatorCompletesACommitThatWasDecided",
+            in("coordination.transaction.TransactionCoordinator$Surroundings", "onLoaded")
+                .doesNotCall("resume")),
         Mutant.of(
                 "takes the group's offsets of committed transactions for aborted",
                 ANY + "none",

@@ -126,6 +126,22 @@ public final class TrashTransactionScenes {
     scene.expect(ORDERS, "half", "later");
   }
 
+  /// The marker cannot be written before the crash, because the only replica of `payments` is down.
+  /// The producer sends nothing after its commit, so only loading the shard can complete it.
+  public static void aNewCoordinatorCompletesACommitThatWasDecided() {
+    var scene = new TrashTransactionScenes(3, Map.of());
+    TrashCluster c = scene.c;
+    c.place(PAYMENTS, 3);
+    c.stop(3);
+    assertThat(scene.commit()).isEqualTo(Errors.NONE);
+    c.delete("orders");
+
+    c.killAndRestart();
+    c.run(5);
+
+    assertThat(c.site.values(PAYMENTS)).containsExactly("half");
+  }
+
   public static void aCommitThatWasDecidedStaysWholeAlthoughTheIdExistsAgain() {
     var scene =
         new TrashTransactionScenes(3, TieredWork.SETTINGS, Map.of("remote.storage.enable", "true"));
