@@ -1,7 +1,5 @@
 package io.millrace.trash;
 
-import io.millrace.directories.ClosedLog;
-import io.millrace.directories.DeletionReason;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 
@@ -13,9 +11,9 @@ public interface MovedReplicas {
   /// What a broker knew of such a replica when it set the folder aside.
   ///
   /// @param restores how often the metadata had been restored
-  /// @param epoch see [ClosedLog]
+  /// @param epoch see `ClosedLog`
   /// @param highWatermark the last known one, which after a restart is the checkpointed one or 0
-  /// @param endOffset see [ClosedLog]
+  /// @param endOffset see `ClosedLog`
   /// @param handoverEpoch see [DeletionReason.Reassigned]
   record Mark(int restores, int epoch, long highWatermark, long endOffset, int handoverEpoch) {
     /// Whether the replica took part in its partition until its removal.

@@ -1,12 +1,11 @@
 package io.millrace.toolkit.load.client;
 
-import io.millrace.toolkit.CommandFailure;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /// All clients of a load. One thread controls them; any may close them.
 ///
-/// The methods throw [CommandFailure] once a client has met an error that no retry overcomes.
+/// The methods throw `CommandFailure` once a client has met an error that no retry overcomes.
 public interface LoadClients extends AutoCloseable {
 
   /// What a step still waits for.
