@@ -32,6 +32,13 @@ public interface MovedReplicas {
   /// mark. Unless the replica was handed over, it must also show several replicas, all in sync.
   boolean isReplicated(TopicIdPartition partition, Mark mark);
 
+  /// Whether the metadata shows no leader, or an unclean election or a restore since the mark.
+  boolean mayHaveLostRecords(TopicIdPartition partition, Mark mark);
+
+  /// The last leader epoch that is known to follow the marked one through clean elections alone.
+  /// When it changes, so may the result of [#leaderHasRecords].
+  int lastCleanEpoch(TopicIdPartition partition, Mark mark);
+
   /// Asks the leader whether its log has every marked record that may have been committed, because
   /// not every loss is a recorded unclean election. Fails if the leader cannot tell now.
   CompletableFuture<Boolean> leaderHasRecords(TopicIdPartition partition, Mark mark);

@@ -54,9 +54,17 @@ final class StrayLogs {
       MovedReplicas.@Nullable Mark moved,
       long delayMs) {}
 
+  /// A leader's response, with what [MovedReplicas] showed at the time of the request.
+  private record Confirmation(
+      boolean replicated, int cleanEpoch, CompletableFuture<Boolean> response) {
+    boolean is(boolean expected) {
+      return response.state() == Future.State.SUCCESS && response.resultNow() == expected;
+    }
+  }
+
   private final Trash trash;
   private final Map<Path, Stray> strays = new ConcurrentSkipListMap<>();
-  private final Map<Path, CompletableFuture<Boolean>> confirmations = new ConcurrentSkipListMap<>();
+  private final Map<Path, Confirmation> confirmations = new ConcurrentSkipListMap<>();
   private final Set<Path> unsynced = new ConcurrentSkipListSet<>();
 
   StrayLogs(Trash trash) {
@@ -171,15 +179,15 @@ final class StrayLogs {
     }
   }
 
-  /// The folders of ordinary reassignments, which need no attention.
-  Map<Path, UnusedSpace.Entry> leaving(LogDirectory directory) {
+  /// The folders of ordinary reassignments, which need no attention, and the likely last copies.
+  Map<Path, UnusedSpace.Entry> folders(LogDirectory directory) {
     Map<Path, UnusedSpace.Entry> folders = new TreeMap<>();
     for (Stray stray : strays.values()) {
-      if (stray.directory == directory && isLeaving(stray)) {
+      if (stray.directory == directory && kindOf(stray) instanceof UnusedSpace.Kind kind) {
         folders.put(
             stray.folder,
             new UnusedSpace.Entry(
-                UnusedSpace.Kind.DELETED,
+                kind,
                 stray.partition.topic(),
                 String.valueOf(stray.folder.getFileName()),
                 UnusedSpace.sizeOf(trash.disk, stray.folder)));
@@ -188,13 +196,26 @@ final class StrayLogs {
     return folders;
   }
 
+  /// Returns null for a folder that is reported like any other with records.
+  private UnusedSpace.@Nullable Kind kindOf(Stray stray) {
+    if (isLeaving(stray)) {
+      return UnusedSpace.Kind.DELETED;
+    }
+    var id = new TopicIdPartition(stray.topicId, stray.partition);
+    boolean suspect =
+        stray.moved instanceof MovedReplicas.Mark mark
+            && trash.rules().moved() instanceof MovedReplicas moved
+            && moved.mayHaveLostRecords(id, mark);
+    return suspect || isDenied(stray) ? UnusedSpace.Kind.LAST_COPY : null;
+  }
+
+  private boolean isDenied(Stray stray) {
+    return confirmations.get(stray.folder) instanceof Confirmation confirmed && confirmed.is(false);
+  }
+
   /// Whether a replica that was handed over only waits for its leader's confirmation.
   private boolean isLeaving(Stray stray) {
-    boolean denied =
-        confirmations.get(stray.folder) instanceof CompletableFuture<Boolean> confirmed
-            && confirmed.state() == Future.State.SUCCESS
-            && !confirmed.resultNow();
-    return !denied
+    return !isDenied(stray)
         && stray.moved instanceof MovedReplicas.Mark mark
         && mark.isHandedOver()
         && trash.rules().moved() instanceof MovedReplicas moved
@@ -205,17 +226,26 @@ final class StrayLogs {
   private boolean isCompleteElsewhere(Stray stray) {
     var id = new TopicIdPartition(stray.topicId, stray.partition);
     if (!(stray.moved instanceof MovedReplicas.Mark mark
-        && trash.rules().moved() instanceof MovedReplicas moved
-        && moved.isReplicated(id, mark))) {
+        && trash.rules().moved() instanceof MovedReplicas moved)) {
+      return false;
+    }
+    boolean replicated = moved.isReplicated(id, mark);
+    // A folder that must stay anyway is compared too, so that a last copy is reported as such.
+    if (!replicated && (!moved.isMoved(id) || moved.mayHaveLostRecords(id, mark))) {
       confirmations.remove(stray.folder);
       return false;
     }
-    CompletableFuture<Boolean> confirmed = confirmations.get(stray.folder);
-    if (confirmed == null || confirmed.isCompletedExceptionally()) {
-      confirmations.put(stray.folder, moved.leaderHasRecords(id, mark));
+    int cleanEpoch = moved.lastCleanEpoch(id, mark);
+    Confirmation confirmed = confirmations.get(stray.folder);
+    if (confirmed == null
+        || confirmed.response.isCompletedExceptionally()
+        || confirmed.replicated != replicated
+        || confirmed.cleanEpoch != cleanEpoch) {
+      confirmations.put(
+          stray.folder, new Confirmation(replicated, cleanEpoch, moved.leaderHasRecords(id, mark)));
       return false;
     }
-    return confirmed.state() == Future.State.SUCCESS && confirmed.resultNow();
+    return replicated && confirmed.is(true);
   }
 
   /// Deletes those of deleted topics until so many bytes are free.

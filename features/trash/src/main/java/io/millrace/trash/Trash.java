@@ -414,7 +414,7 @@ public final class Trash implements DirectoryTrash {
 
   @Override
   public Map<Path, UnusedSpace.Entry> folders(LogDirectory directory) {
-    Map<Path, UnusedSpace.Entry> folders = new TreeMap<>(strays.leaving(directory));
+    Map<Path, UnusedSpace.Entry> folders = new TreeMap<>(strays.folders(directory));
     for (TrashItem item : items(_ -> true)) {
       if (item.directory() == directory) {
         TrashCause cause = item.note().cause();

@@ -3,6 +3,7 @@ package io.millrace.management;
 import io.millrace.admin.report.CapacityStatus;
 import io.millrace.directories.LogDirectories;
 import io.millrace.log.budget.DirectorySpace;
+import io.millrace.log.budget.UnusedSpace;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.partition.Partition;
@@ -49,7 +50,9 @@ public record CapacityReports(Partitions partitions, Budgets budgets, Workers wo
         partitions.directories().of(directory).unusedSpace().stream()
             .map(it ->
                 new CapacityStatus.Unused(
-                    it.kind().name().toLowerCase(Locale.ROOT),
+                    it.kind() == UnusedSpace.Kind.LAST_COPY
+                        ? "stray"
+                        : it.kind().name().toLowerCase(Locale.ROOT),
                     it.topic(),
                     it.example(),
                     it.bytes()))

@@ -4,15 +4,22 @@ import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Sums the files of a log directory that belong to no open log, by kind and topic.
+/// Sums the files of a log directory that belong to no open log, by kind and topic. Stray folders
+/// are listed one by one, because each may need an operator.
 public final class UnusedSpace {
   /// Another program's folder may be of any size.
   private static final int MAX_FILES_PER_FOLDER = 100_000;
+
+  /// For each of the two kinds of stray folders. Further ones are summed by topic.
+  private static final int MAX_LISTED_FOLDERS = 1_000;
 
   public enum Kind {
     /// Items that expire, and yield their space.
@@ -21,6 +28,8 @@ public final class UnusedSpace {
     CONFLICT,
     /// Logs that restored metadata does not list.
     UNLISTED,
+    /// Stray folders with records that their partition may have lost.
+    LAST_COPY,
     /// Any other folder with segments.
     STRAY,
     /// Folders that wait for their deletion.
@@ -36,8 +45,15 @@ public final class UnusedSpace {
   public record Entry(Kind kind, @Nullable String topic, String example, long bytes) {}
 
   private final Map<String, Entry> entries = new TreeMap<>();
+  private final Map<Kind, List<Entry>> listed =
+      Map.of(Kind.LAST_COPY, new ArrayList<>(), Kind.STRAY, new ArrayList<>());
 
   public void add(Entry entry) {
+    if (listed.get(entry.kind) instanceof List<Entry> folders
+        && folders.size() < MAX_LISTED_FOLDERS) {
+      folders.add(entry);
+      return;
+    }
     entries.merge(
         entry.kind + " " + entry.topic,
         entry,
@@ -49,8 +65,12 @@ public final class UnusedSpace {
                 sum.bytes + next.bytes));
   }
 
+  /// In the order of the kinds.
   public List<Entry> entries() {
-    return entries.values().stream().filter(entry -> entry.bytes > 0).toList();
+    return Stream.concat(listed.values().stream().flatMap(List::stream), entries.values().stream())
+        .filter(entry -> entry.bytes > 0)
+        .sorted(Comparator.comparing(Entry::kind))
+        .toList();
   }
 
   /// The size of a file, or of all files in a folder that are readable and still exist. Blocks.

@@ -35,6 +35,8 @@ public enum TableRegistry {
   MISSED_ERASURES("0.5", BY_OWNER, "trash.feature.MissedErasures"),
   /// The next write removes the rows of deleted topics.
   UNCLEAN_ELECTIONS("0.4", BY_OWNER, "trash.feature.UncleanElections"),
+  /// The next write removes the rows of deleted topics.
+  CLEAN_ELECTIONS("0.8", BY_OWNER, "trash.feature.CleanElections"),
 
   /// An operator's deletion of a link atomically removes its rows from this table and the next
   /// four.

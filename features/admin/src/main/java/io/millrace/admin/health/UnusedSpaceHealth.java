@@ -25,6 +25,7 @@ final class UnusedSpaceHealth {
           "Move the files of other programs out of the directory.");
 
   private static final long MIN_FOREIGN_BYTES = 1 << 20;
+  private static final int MAX_NAMES = 20;
 
   private UnusedSpaceHealth() {}
 
@@ -35,7 +36,7 @@ final class UnusedSpaceHealth {
             .filter(it -> REMEDIES.containsKey(it.kind()))
             .filter(
                 it -> !it.kind().equals("foreign") || (scarce && it.bytes() >= MIN_FOREIGN_BYTES))
-            .sorted(Comparator.comparingLong(Unused::bytes).reversed())
+            .sorted(Comparator.comparingLong(UnusedSpaceHealth::rank).reversed())
             .toList();
     if (kept.isEmpty()) {
       return Optional.empty();
@@ -48,13 +49,30 @@ final class UnusedSpaceHealth {
                         space.path(),
                         broker,
                         ByteCount.text(kept.stream().mapToLong(Unused::bytes).sum()),
-                        Objects.requireNonNullElse(kept.getFirst().example(), "a hidden topic"),
+                        names(kept),
                         account(space)),
                 kept.stream()
                     .map(it -> REMEDIES.get(it.kind()))
                     .distinct()
                     .collect(Collectors.joining(" ")))
             .at(List.of(broker)));
+  }
+
+  /// Stray folders come first, in their broker's order, which begins with the likely last copies.
+  private static long rank(Unused unused) {
+    return unused.kind().equals("stray") ? Long.MAX_VALUE : unused.bytes();
+  }
+
+  private static String names(List<Unused> kept) {
+    List<String> names =
+        kept.stream()
+            .map(it -> Objects.requireNonNullElse(it.example(), "a hidden topic"))
+            .distinct()
+            .toList();
+    return names.size() <= MAX_NAMES
+        ? String.join(", ", names)
+        : "%s and %s more, which the capacity operation lists"
+            .formatted(String.join(", ", names.subList(0, MAX_NAMES)), names.size() - MAX_NAMES);
   }
 
   /// A further sentence with the bytes of each kind; empty if they are unknown.

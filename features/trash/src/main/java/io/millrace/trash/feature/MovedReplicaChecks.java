@@ -46,11 +46,26 @@ final class MovedReplicaChecks implements MovedReplicas {
     MetadataImage image = broker.quorum().image();
     return image.topics().getPartition(id.topicId(), id.partition())
             instanceof PartitionRegistration partition
-        && partition.hasLeader()
         && (mark.isHandedOver()
             || (partition.replicas.length > 1 && partition.isr.length == partition.replicas.length))
-        && MetadataRestores.count(image) == mark.restores()
-        && UncleanElections.lastEpoch(image, id) <= Math.max(mark.epoch(), mark.handoverEpoch());
+        && !mayHaveLostRecords(image, id, mark);
+  }
+
+  @Override
+  public boolean mayHaveLostRecords(TopicIdPartition id, Mark mark) {
+    return mayHaveLostRecords(broker.quorum().image(), id, mark);
+  }
+
+  private static boolean mayHaveLostRecords(MetadataImage image, TopicIdPartition id, Mark mark) {
+    PartitionRegistration partition = image.topics().getPartition(id.topicId(), id.partition());
+    return (partition != null && !partition.hasLeader())
+        || MetadataRestores.count(image) != mark.restores()
+        || UncleanElections.lastEpoch(image, id) > Math.max(mark.epoch(), mark.handoverEpoch());
+  }
+
+  @Override
+  public int lastCleanEpoch(TopicIdPartition id, Mark mark) {
+    return CleanElections.lastEpoch(broker.quorum().image(), id, mark.epoch());
   }
 
   @Override
@@ -60,7 +75,7 @@ final class MovedReplicaChecks implements MovedReplicas {
     }
     return endOfEpoch(id, mark.epoch())
         .thenCombine(
-            endOfEpoch(id, mark.epoch() + 1),
+            endOfEpoch(id, lastCleanEpoch(id, mark)),
             (last, next) ->
                 (last.leaderEpoch() == mark.epoch() && last.endOffset() >= mark.endOffset())
                     || (!mark.isHandedOver() && isRestUncommitted(mark, last, next)));
@@ -68,11 +83,12 @@ final class MovedReplicaChecks implements MovedReplicas {
 
   /// A crashed leader leaves records that were never committed. Its successor from the ISR gets the
   /// very next epoch, whereas a partition has an epoch without a leader before any other replica is
-  /// elected. The checkpoint covers `unclean.leader.election.enable`, which skips that epoch.
+  /// elected. If the successor's epoch has no records, a later one of the [CleanElections] counts.
+  /// The checkpoint covers `unclean.leader.election.enable`, which skips the leaderless epoch.
   ///
   /// A log that begins in a later epoch echoes the requested one, with its first offset.
   private static boolean isRestUncommitted(Mark mark, EpochEndOffset last, EpochEndOffset next) {
-    return next.leaderEpoch() == mark.epoch() + 1
+    return next.leaderEpoch() > mark.epoch()
         && last.endOffset() >= Math.clamp(mark.highWatermark(), 1, Math.max(1, mark.endOffset()));
   }
 

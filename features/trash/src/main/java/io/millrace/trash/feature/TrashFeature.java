@@ -63,6 +63,7 @@ public final class TrashFeature implements Feature {
     private final OffsetTrash offsets;
     private final TrashCalls calls;
     private final MetadataRows rows;
+    private final CleanElections cleanElections = new CleanElections();
 
     /// The directories whose maintenance is under way.
     private final Set<LogDirectory> busy = ConcurrentHashMap.newKeySet();
@@ -168,6 +169,7 @@ public final class TrashFeature implements Feature {
       applyErasures(delta);
       if (delta.topicsDelta() != null) {
         UncleanElections.record(broker.nodeId(), rows, delta.topicsDelta(), image);
+        cleanElections.record(broker.nodeId(), rows, delta.topicsDelta(), image);
       }
       // Only now have staged logs had their chance to be adopted.
       if (first) {

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -226,6 +227,91 @@ public final class MissedDeletionScenes {
 
   public static void aMovedReplicaIsDeletedDespiteTheUncommittedEndOfItsLog() {
     var c = new TrashCluster(5, Map.of(), Map.of());
+    SimulatedNode leader = killLeaderWithUncommittedRecord(c);
+    c.write(5);
+    c.place(ORDERS, 4, 5);
+    assertThat(TrashCluster.read(c.site, ORDERS)).hasSize(10);
+
+    leader.start();
+    c.run(8);
+    assertThat(leader.machine().disk().filesBelow(ROOT))
+        .noneMatch(file -> file.toString().contains("-stray"));
+  }
+
+  public static void aMovedReplicaIsDeletedAlthoughItsSuccessorsWroteNothing() {
+    for (int records : List.of(0, 5)) {
+      var c = new TrashCluster(5, Map.of(), Map.of());
+      SimulatedNode leader = killLeaderWithUncommittedRecord(c);
+      preferLeader(c, 2, 1, 3);
+      c.write(records);
+      c.place(ORDERS, 2, 1, 4);
+      preferLeader(c, 4, 2, 1);
+
+      leader.start();
+      c.run(8);
+      assertThat(strays(c, 3)).isEmpty();
+      assertThat(TrashCluster.read(c.site, ORDERS)).hasSize(5 + records);
+    }
+  }
+
+  private static void preferLeader(TrashCluster c, Integer... replicas) {
+    c.place(ORDERS, replicas);
+    c.site.send(AdminRequests.elect(ElectionType.PREFERRED, "orders", 0));
+    c.run(2);
+    assertThat(c.site.leader(ORDERS)).isSameAs(c.node(replicas[0]));
+  }
+
+  /// The leader's log looks as it does after a successor from the ISR that wrote nothing.
+  public static void aMovedReplicaStaysIfCleanElectionsFollowAnUncleanOne() {
+    var noCheckpoint = Map.of("replica.high.watermark.checkpoint.interval.ms", "3600000");
+    var c = new TrashCluster(5, noCheckpoint, Map.of("min.insync.replicas", "1"));
+    c.place(ORDERS, 3);
+    c.place(ORDERS, 3, 1, 2);
+    c.write(5);
+    c.stop(1);
+    c.stop(2);
+    c.write(5);
+    c.node(3).kill();
+    c.node(1).start();
+    c.node(2).start();
+    c.run(15);
+    c.reconnect();
+    c.site.send(AdminRequests.elect(ElectionType.UNCLEAN, "orders", 0));
+    c.run(3);
+    preferLeader(c, 1, 2, 3);
+    preferLeader(c, 2, 1, 3);
+    c.place(ORDERS, 2, 1, 4);
+    assertThat(TrashCluster.read(c.site, ORDERS)).hasSize(5);
+    forgetUncleanElections(c);
+    c.startStoppedNodes();
+    c.run(10);
+    assertThat(c.problems().toString()).contains("orders-0.", "-stray");
+  }
+
+  /// The other folders are larger, and only wait for a second replica.
+  public static void healthNamesALastCopyAmongManyStrayFolders() {
+    var c = new TrashCluster(3, Map.of(), Map.of());
+    c.site.createTopic("copy", 25, Map.of());
+    for (int i = 0; i < 25; i++) {
+      c.site.send(AdminRequests.reassign("copy", i, List.of(1, 3)));
+    }
+    c.place(ORDERS, 3);
+    c.write(5);
+    for (int i = 0; i < 25; i++) {
+      c.site.produce(new TopicPartition("copy", i), "x".repeat(5_000)).maybeThrow();
+    }
+    c.stop(3);
+    for (int i = 0; i < 25; i++) {
+      c.site.send(AdminRequests.reassign("copy", i, List.of(1)));
+    }
+    returnAfterUnrecordedElection(c);
+    assertThat(c.problems().toString()).contains("such as orders-0.", "copy-0.", " and 6 more");
+
+    c.place(ORDERS, 1);
+    assertThat(c.problems().toString()).contains("such as orders-0.");
+  }
+
+  private static SimulatedNode killLeaderWithUncommittedRecord(TrashCluster c) {
     c.place(ORDERS, 3);
     c.place(ORDERS, 3, 1, 2);
     c.write(5);
@@ -240,14 +326,7 @@ public final class MissedDeletionScenes {
     leader.kill();
     c.clusters.world.network().heal();
     c.reconnect();
-    c.write(5);
-    c.place(ORDERS, 4, 5);
-    assertThat(TrashCluster.read(c.site, ORDERS)).hasSize(10);
-
-    leader.start();
-    c.run(8);
-    assertThat(leader.machine().disk().filesBelow(ROOT))
-        .noneMatch(file -> file.toString().contains("-stray"));
+    return leader;
   }
 
   /// The election is not recorded, so only the comparison with the leader protects the folder.
@@ -295,14 +374,22 @@ public final class MissedDeletionScenes {
     c.site.send(AdminRequests.elect(ElectionType.UNCLEAN, "orders", 0));
     c.run(3);
     c.write(10);
+    forgetUncleanElections(c);
+    c.startStoppedNodes();
+    c.run(10);
+  }
+
+  private static void forgetUncleanElections(TrashCluster c) {
     var image = c.site.cluster.image();
     var elections = MetadataTable.of(TableRegistry.UNCLEAN_ELECTIONS, Codec.STRING, Codec.STRING);
     for (Put removal : elections.replaceAll(image, Map.of())) {
       var forget = LinkUpdate.of(removal).toRequest();
-      List.of("east1", "east2").forEach(host -> c.admin.sendToController(host, forget));
+      c.site.cluster.nodes().stream()
+          .filter(it -> it != c.node(3))
+          .forEach(it -> c.admin.sendToController(it.name(), forget));
     }
-    c.startStoppedNodes();
-    c.run(10);
+    c.run(1);
+    assertThat(elections.keys(c.site.cluster.image())).isEmpty();
   }
 
   private static List<String> strays(TrashCluster c, int broker) {
