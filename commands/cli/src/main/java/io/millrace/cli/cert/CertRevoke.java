@@ -19,6 +19,7 @@ import io.millrace.toolkit.cert.Authority;
 import io.millrace.toolkit.cert.Facts;
 import io.millrace.toolkit.cert.IssuedCertificates;
 import io.millrace.toolkit.cert.Pem;
+import io.millrace.toolkit.client.DeadlineAdmin;
 import io.millrace.toolkit.client.Failures;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -127,7 +128,7 @@ final class CertRevoke extends AdminCommand {
             "nothing was revoked", management.read(CredentialOperations.REVOKE, request()));
     if (execute) {
       accept.require(plan.review());
-      apply(management, plan);
+      apply(plan);
       mark();
     }
     print(plan);
@@ -135,12 +136,14 @@ final class CertRevoke extends AdminCommand {
   }
 
   /// A broker that uses the certificate can be cut off before it passes the response on. The
-  /// request is then repeated with the same id, until it reaches another broker.
-  private void apply(ManagementClient management, RevokePlan plan) {
+  /// request is then repeated with the same id. Each attempt has a new client, because an existing
+  /// one would keep using that broker.
+  private void apply(RevokePlan plan) {
     String id = UUID.randomUUID().toString();
     long startNanos = System.nanoTime();
     while (true) {
-      try {
+      try (Admin admin = DeadlineAdmin.create(clientConfig)) {
+        var management = new ManagementClient(admin, client.timeoutSeconds() * 1_000);
         Failures.awaitSince08(
             "certificate " + plan.certificate().serial(),
             management.apply(CredentialOperations.REVOKE, id, request()));

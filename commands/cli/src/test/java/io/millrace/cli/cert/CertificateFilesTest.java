@@ -222,8 +222,9 @@ class CertificateFilesTest {
         cluster.run(admin, 1, "cert revoke " + revoked + " --execute --accept loses-access");
 
     assertThat(revoke.status()).as(revoke.err()).isZero();
-    assertThat(cluster.run(admin, 1, "health --strict").status()).isEqualTo(1);
+    // Until broker 2 is fenced, the command may send it a request that waits for the controller.
+    await(() -> cluster.run(admin, 1, "health --strict --timeout 10").status() == 1);
     cluster.issueNode(2, "127.0.0.1", 100);
-    await(() -> cluster.run(admin, 1, "health --strict").status() == 0);
+    await(() -> cluster.run(admin, 1, "health --strict --timeout 10").status() == 0);
   }
 }

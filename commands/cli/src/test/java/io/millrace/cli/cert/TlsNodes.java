@@ -159,7 +159,10 @@ final class TlsNodes implements AutoCloseable {
 
   CommandRun run(Path certificate, int broker, String command) {
     List<String> words = new ArrayList<>(List.of(command.split(" ")));
-    words.addAll(List.of("--timeout", "60", "-b", "127.0.0.1:" + port(broker, "SSL")));
+    words.addAll(List.of("-b", "127.0.0.1:" + port(broker, "SSL")));
+    if (!words.contains("--timeout")) {
+      words.addAll(List.of("--timeout", "60"));
+    }
     client(certificate).forEach((key, value) -> words.add("-X" + key + "=" + value));
     return CommandRun.withInput("secret\n", words.toArray(String[]::new));
   }
