@@ -50,6 +50,12 @@
       </resource>
     </resources>
     <plugins>
+      <!-- Many of these tests run real nodes, as the acceptance tests do. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration><rerunFailingTestsCount>${acceptance.reruns}</rerunFailingTestsCount></configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

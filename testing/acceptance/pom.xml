@@ -23,7 +23,6 @@
     <acceptance.first>smoke</acceptance.first>
     <acceptance.jdk.only>true</acceptance.jdk.only>
     <acceptance.seed/>
-    <acceptance.reruns>0</acceptance.reruns>
     <!-- The release before the pinned one: clients, tools and broker. -->
     <kafka.before>4.3.1</kafka.before>
     <old.clients.2>2.8.2</old.clients.2>
