@@ -15,7 +15,7 @@ public final class Await {
 
   private static final Duration BETWEEN_PROBES = Duration.ofMillis(20);
 
-  /// Probes cost CPU time that the nodes need, so their pause grows with the wait, up to this.
+  /// Probes cost CPU time that the nodes need, so a pause lasts as long as its probe, up to this.
   private static final Duration MAX_BACKOFF = Duration.ofMillis(200);
 
   private Await() {}
@@ -40,8 +40,9 @@ public final class Await {
       Duration pause,
       Callable<T> probe,
       Predicate<? super T> condition) {
-    long start = System.nanoTime();
+    long deadline = System.nanoTime() + patience.toNanos();
     while (true) {
+      long probeStart = System.nanoTime();
       Exception failure = null;
       @Nullable T seen = null;
       try {
@@ -56,12 +57,11 @@ public final class Await {
       } catch (Exception e) {
         failure = e;
       }
-      long waitedNanos = System.nanoTime() - start;
-      if (waitedNanos > patience.toNanos()) {
+      if (System.nanoTime() > deadline) {
         throw new AssertionError(
             "not within " + patience.toSeconds() + " s: " + what + "; last seen: " + seen, failure);
       }
-      long backoffNanos = Math.min(waitedNanos / 10, MAX_BACKOFF.toNanos());
+      long backoffNanos = Math.min(System.nanoTime() - probeStart, MAX_BACKOFF.toNanos());
       LockSupport.parkNanos(Math.max(pause.toNanos(), backoffNanos));
     }
   }
