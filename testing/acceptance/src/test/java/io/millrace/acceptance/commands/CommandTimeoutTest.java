@@ -49,6 +49,7 @@ class CommandTimeoutTest {
           acl remove u --execute
           client list; quota list; quota set user u producer_byte_rate=1MB; quota delete user u
           user list; user add u; user password u; user remove u --execute
+          cert list; cert revoke 0A1B --issuer CN=ca --execute
           partition status; partition reassign d --replicas 1,2,3; partition elect
           partition move d:0 --from 1 --to 2; partition balance --sample 0; partition cancel
           broker list; broker cordon 3; broker uncordon 3; broker drain 3; broker remove 3
