@@ -35,8 +35,8 @@ class TestTableTest {
   /// to the minutes that a run may take.
   private static final int MAX_VERIFY_SECONDS = 330;
 
-  private static final int MAX_CHECK_SECONDS = 780;
-  private static final int MAX_SLICE_SECONDS = 1_200;
+  private static final int MAX_CHECK_SECONDS = 720;
+  private static final int MAX_SLICE_SECONDS = 1_050;
 
   /// By class name, as the table writes it.
   private static final Map<String, String> SOURCES = new TreeMap<>();
