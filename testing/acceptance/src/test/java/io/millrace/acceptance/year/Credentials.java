@@ -23,6 +23,12 @@ final class Credentials {
         .forEach(it -> it.runWithInput(site.password, "user password " + Applications.USER));
   }
 
+  static void removeUser(Site site, Runbook runbook) {
+    site.primary.runWithInput("leaked", "user add alice");
+    Clients alice = site.primary.withPassword("alice", "leaked");
+    withdraw(site, alice, () -> runbook.run("user remove"));
+  }
+
   /// The applications get a new key, and their former one is revoked.
   static void revoke(Site site, Runbook runbook) throws IOException {
     Path leaked = copy(site, site.primary.certificate(Applications.USER));

@@ -27,8 +27,11 @@ final class Disasters {
     lost.forEach(Host::kill);
     lost.forEach(Host::replaceDisks);
     cluster.awaitProblem("no_controller");
+    assertThat(voter.command(recovery).run().err()).contains("is running");
     cluster.hosts.forEach(Host::kill);
 
+    var withoutConsent = runbook.command("quorum recover", "--execute");
+    assertThat(voter.command(withoutConsent).run().err()).contains("--accept loses-records");
     site.log("%s", voter.command(recovery).run().expectSuccess().out());
     voter.start();
     brokers.forEach(Host::start);

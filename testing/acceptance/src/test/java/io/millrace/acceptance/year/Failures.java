@@ -55,6 +55,24 @@ final class Failures {
         it -> it.contains("are healthy"));
   }
 
+  /// A host is lost for good, and a new one takes over its node id.
+  static void replaceHost(Site site, Runbook runbook) throws IOException {
+    Cluster cluster = site.primary;
+    Host lost = pickReplaceable(site);
+    lost.kill();
+    cluster.hosts.remove(lost);
+    cluster.awaitProblem(lost.broker ? "broker_away" : "voter_silent");
+    runbook.with("h5", cluster.newHost(lost.zone)).with("h1", lost.address).with("1", lost.id);
+    Host host =
+        cluster.install(runbook.runOffline("cluster init", "--json"), Version.CURRENT).getFirst();
+    host.start().awaitReady();
+    if (host.controller) {
+      runbook.with("h5", host.address).with("9093", site.port + 1).run("quorum remove");
+      Wait.until(
+          "the new node votes", () -> runbook.attempt("quorum add"), it -> it.exitCode() == 0);
+    }
+  }
+
   /// Any host but the only controller.
   private static Host pickReplaceable(Site site) {
     boolean quorum = site.primary.controllers().size() > 1;

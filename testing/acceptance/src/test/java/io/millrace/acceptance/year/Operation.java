@@ -18,6 +18,7 @@ enum Operation {
   COMPACTION(Mistakes::compact, _ -> true, "operate/recovery.md#A retention setting was mistyped"),
   OFFSET_RESET(Mistakes::resetOffsets, _ -> true, "operate/trash.md#Trash"),
   DEAD_DISK(Failures::replaceDisk, _ -> true, "operate/recovery.md#Replace a disk"),
+  DEAD_HOST(Failures::replaceHost, _ -> true, "operate/maintenance.md#Replace a host"),
   LOST_FOLDER(Failures::loseFolder, _ -> true, "operate/recovery.md#A disk or folder is missing"),
   FULL_DISK(Failures::fillDisk, it -> it.shape.smallDisks(), "operate/disks.md#Free space"),
   DEAD_BROKER(Failures::loseBroker, _ -> true, "operate/balance.md#Repair"),
@@ -57,6 +58,7 @@ enum Operation {
       Credentials::changePassword,
       it -> it.shape.passwords(),
       "secure/authentication.md#Passwords"),
+  REMOVED_USER(Credentials::removeUser, _ -> true, "secure/certificates.md#Remove a password user"),
   LEAKED_KEY(Credentials::revoke, it -> !it.shape.passwords(), Credentials.REVOKE),
   RENEWAL(Credentials::renew, _ -> true, "operate/maintenance.md#Renew the certificates"),
   NEW_CA(Credentials::replaceCa, it -> it.mirror == null, "operate/maintenance.md#Replace the CA");
