@@ -285,8 +285,15 @@ public final class CaReplacement {
           Risk.of(
                   Risk.Kind.UNKNOWN,
                   "node " + node.id(),
-                  "%s may not %s (%s). Install its .pem files, and wait until it has reloaded them."
-                      .formatted(Utils.formatAddress(node.host(), port), effect, e))
+                  "%s may not %s (%s). Install its .pem files, and wait until it has reloaded them.%s"
+                      .formatted(
+                          Utils.formatAddress(node.host(), port),
+                          effect,
+                          e,
+                          node.controller()
+                              ? ""
+                              : " If it has left the cluster: millrace cluster init --remove "
+                                  + node.host()))
               .requiringConsent());
     }
   }

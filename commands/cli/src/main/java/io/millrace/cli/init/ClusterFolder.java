@@ -120,8 +120,9 @@ final class ClusterFolder {
   Map<String, Map<String, String>> change(Plan before, Plan after) throws IOException {
     Map<String, Map<String, String>> changes = new LinkedHashMap<>();
     for (Node former : before.nodes()) {
-      Node node = after.nodes().get(former.id() - 1);
-      if (node.host().equals(former.host())) {
+      Node node =
+          after.nodes().stream().filter(it -> it.id() == former.id()).findAny().orElse(null);
+      if (node != null && node.host().equals(former.host())) {
         Map<String, String> changed = new NodeFiles(after, node).settings();
         changed.entrySet().removeAll(new NodeFiles(before, former).settings().entrySet());
         if (edit(settings(node), changed)) {
@@ -129,9 +130,8 @@ final class ClusterFolder {
         }
       } else if (Files.exists(directory.resolve(former.host()))) {
         // Its certificate can still be listed and revoked, but the folder must not be installed.
-        Files.move(
-            directory.resolve(former.host()),
-            directory.resolve(former.host() + "_replaced_by_" + node.host()));
+        String suffix = node == null ? "_was_node_" + former.id() : "_replaced_by_" + node.host();
+        Files.move(directory.resolve(former.host()), directory.resolve(former.host() + suffix));
       }
     }
     if (before.brokers().stream()

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Write a folder for each host of a new, secure cluster, and a profile for you.",
       "Copy each folder's files to /etc/millrace on its host, and start the service.",
-      "It contacts no host, and a repeated run writes only missing files.",
+      "Only --remove contacts a host, and a repeated run writes only missing files.",
       "Without hosts, it completes the cluster in --dir, also after that has moved."
     })
 public final class ClusterInit implements Callable<Integer> {
@@ -77,6 +77,12 @@ public final class ClusterInit implements Callable<Integer> {
       paramLabel = "HOST",
       description = "Give the new host the id and the roles of this host, which is lost for good.")
   @Nullable String lost;
+
+  @Option(
+      names = "--remove",
+      paramLabel = "HOST",
+      description = "Forget this broker, after `broker remove` has unregistered it.")
+  @Nullable String removed;
 
   @Option(
       names = "--bootstrap-name",
@@ -128,7 +134,10 @@ public final class ClusterInit implements Callable<Integer> {
     Profiles profiles = userProfiles.get();
     try {
       Plan stored = folder.storedPlan();
-      Plan plan = add || lost != null || hosts.isEmpty() ? changed(stored) : requested(stored);
+      Plan plan =
+          add || lost != null || removed != null || hosts.isEmpty()
+              ? changed(stored)
+              : requested(stored);
       Set<String> warnings = PlanCheck.run(plan, stored);
       Signer signer = company.read(console);
       Map<String, Map<String, String>> changes = Map.of();
@@ -221,6 +230,12 @@ public final class ClusterInit implements Callable<Integer> {
           "--controllers and --set need --add, and --replace excludes all three", "");
     }
     List<HostSpec> specs = HostSpec.parse(hosts);
+    if (removed != null) {
+      if (add || lost != null || !specs.isEmpty()) {
+        throw CommandFailure.usage("--remove takes one host, and no other change", "");
+      }
+      return stored.withoutBroker(HostSpec.parse(List.of(removed)).getFirst());
+    }
     if (lost != null) {
       if (specs.size() != 1) {
         throw CommandFailure.usage("--replace needs one new host", "as in: h4 --replace h1");
@@ -283,9 +298,10 @@ public final class ClusterInit implements Callable<Integer> {
       changes.forEach((host, values) ->
           values.forEach((key, value) -> console.note("  " + host + ": " + key + "=" + value)));
     }
-    if (lost != null && plan.options().secure()) {
+    String former = lost != null ? lost : removed;
+    if (former != null && plan.options().secure()) {
       console.note(
-          "The key of " + lost + " stays valid until you revoke it: millrace cert revoke --help");
+          "The key of " + former + " stays valid until you revoke it: millrace cert revoke --help");
     }
   }
 

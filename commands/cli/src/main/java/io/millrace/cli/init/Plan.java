@@ -7,6 +7,7 @@ import io.millrace.toolkit.Json;
 import io.millrace.toolkit.cert.Hosts;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// later run writes the same files.
 ///
 /// @param initialControllers the voters of the first start, as `ID@HOST:PORT:DIRECTORY_ID`
+/// @param removed former brokers, whose ids are not used again
 record Plan(
     String clusterId,
     List<String> initialControllers,
     Options options,
     Names names,
-    List<Node> nodes) {
+    List<Node> nodes,
+    List<Node> removed) {
 
   /// The names in the certificates of the nodes and the administrator.
   ///
@@ -97,9 +100,10 @@ record Plan(
     for (HostSpec spec : brokers) {
       nodes.add(new Node(nodes.size() + 1, spec.host(), spec.rack(), true, false, settings, false));
     }
-    Plan plan = new Plan(id, List.of(), options, names, nodes).withControllers(controllers);
+    Plan plan =
+        new Plan(id, List.of(), options, names, nodes, List.of()).withControllers(controllers);
     List<String> voters = plan.controllers().stream().map(it -> plan.voter(it) + newId()).toList();
-    return new Plan(id, voters, options, names, plan.nodes);
+    return new Plan(id, voters, options, names, plan.nodes, List.of());
   }
 
   private String voter(Node node) {
@@ -134,8 +138,8 @@ record Plan(
       Node known = find(spec).orElse(null);
       if (known == null) {
         Map<String, String> settings = nodes.getFirst().settings();
-        changed.add(
-            new Node(changed.size() + 1, spec.host(), spec.rack(), false, true, settings, false));
+        int id = changed.size() + removed.size() + 1;
+        changed.add(new Node(id, spec.host(), spec.rack(), false, true, settings, false));
       } else if (!spec.rack().isEmpty() && !spec.rack().equals(known.rack())) {
         throw CommandFailure.usage(
             spec.host() + " is named with different racks", "omit its rack in --controllers");
@@ -162,7 +166,7 @@ record Plan(
     }
     List<Node> changed = new ArrayList<>(nodes);
     changed.set(
-        former.id() - 1,
+        nodes.indexOf(former),
         new Node(
             former.id(),
             spec.host(),
@@ -174,14 +178,40 @@ record Plan(
     return withNodes(changed);
   }
 
+  /// Without this broker. The same plan if it has been removed.
+  Plan withoutBroker(HostSpec spec) {
+    Node node = find(spec).orElse(null);
+    if (node == null) {
+      if (removed.stream().anyMatch(it -> spec.is(it.host()))) {
+        return this;
+      }
+      throw unknownHost(spec.host());
+    }
+    if (node.controller()) {
+      throw CommandFailure.usage(
+          node.host() + " is a controller", "see docs/operate/maintenance.md#move-a-controller");
+    }
+    if (brokers().size() == 1) {
+      throw CommandFailure.usage(node.host() + " is the only broker", "add another one first");
+    }
+    return new Plan(
+        clusterId,
+        initialControllers,
+        options,
+        names,
+        nodes.stream().filter(it -> it.id() != node.id()).toList(),
+        Stream.concat(removed.stream(), Stream.of(node)).toList());
+  }
+
   Plan withBootstrapNames(List<String> more) {
     more.forEach(Hosts::alternativeName);
     List<String> all = Stream.concat(names.bootstrap().stream(), more.stream()).distinct().toList();
-    return new Plan(clusterId, initialControllers, options, new Names(names.suffix(), all), nodes);
+    return new Plan(
+        clusterId, initialControllers, options, new Names(names.suffix(), all), nodes, removed);
   }
 
   private Plan withNodes(List<Node> changed) {
-    return new Plan(clusterId, initialControllers, options, names, changed);
+    return new Plan(clusterId, initialControllers, options, names, changed, removed);
   }
 
   Optional<Node> find(HostSpec spec) {
@@ -204,7 +234,7 @@ record Plan(
     Map<String, String> all = new LinkedHashMap<>(brokers().getFirst().settings());
     all.putAll(settings);
     Optional<Node> known = find(spec);
-    int id = known.map(Node::id).orElse(nodes.size() + 1);
+    int id = known.map(Node::id).orElse(nodes.size() + removed.size() + 1);
     var node = new Node(id, spec.host(), spec.rack(), true, false, all, false);
     if (known.isEmpty()) {
       return withNodes(Stream.concat(nodes.stream(), Stream.of(node)).toList());
@@ -247,16 +277,25 @@ record Plan(
     return addresses(brokers(), Listener.CLIENTS);
   }
 
+  /// A node's id is its position in the list.
   String toJson() {
     List<Map<String, Object>> described =
-        nodes.stream()
+        Stream.concat(nodes.stream(), removed.stream())
+            .sorted(Comparator.comparingInt(Node::id))
             .map(it ->
                 Json.object(
-                    "host", it.host(),
-                    "rack", it.rack(),
-                    "roles", it.roles(),
-                    "settings", it.settings(),
-                    "replacement", it.replacement()))
+                    "host",
+                    it.host(),
+                    "rack",
+                    it.rack(),
+                    "roles",
+                    it.roles(),
+                    "settings",
+                    it.settings(),
+                    "replacement",
+                    it.replacement(),
+                    "removed",
+                    removed.contains(it)))
             .toList();
     return Json.write(
         Json.object(
@@ -279,20 +318,22 @@ record Plan(
   static Plan fromJson(String text) throws IOException {
     Object json = Json.read(text);
     List<Node> nodes = new ArrayList<>();
+    List<Node> removed = new ArrayList<>();
     for (Object node : field(json, "nodes", List.class)) {
       Map<String, String> settings = new LinkedHashMap<>();
       Map<?, ?> stored = field(node, "settings", Map.class);
       stored.forEach((key, value) -> settings.put(String.valueOf(key), String.valueOf(value)));
       String roles = field(node, "roles", String.class);
-      nodes.add(
+      var described =
           new Node(
-              nodes.size() + 1,
+              nodes.size() + removed.size() + 1,
               field(node, "host", String.class),
               field(node, "rack", String.class),
               roles.contains("broker"),
               roles.contains("controller"),
               settings,
-              node instanceof Map<?, ?> map && Boolean.TRUE.equals(map.get("replacement"))));
+              isSet(node, "replacement"));
+      (isSet(node, "removed") ? removed : nodes).add(described);
     }
     var options =
         new Options(
@@ -304,16 +345,20 @@ record Plan(
     if (json instanceof Map<?, ?> map && map.containsKey("initial_controllers")) {
       var names =
           new Names(field(json, "name_suffix", String.class), strings(json, "bootstrap_names"));
-      return new Plan(id, strings(json, "initial_controllers"), options, names, nodes);
+      return new Plan(id, strings(json, "initial_controllers"), options, names, nodes, removed);
     }
-    var plan = new Plan(id, List.of(), options, new Names("", List.of()), nodes);
+    var plan = new Plan(id, List.of(), options, new Names("", List.of()), nodes, removed);
     List<String> directories = strings(json, "directory_ids");
     if (directories.size() != plan.controllers().size()) {
       throw new IOException("directory_ids is invalid");
     }
     List<String> voters = new ArrayList<>();
     plan.controllers().forEach(it -> voters.add(plan.voter(it) + directories.get(voters.size())));
-    return new Plan(id, voters, options, plan.names, nodes);
+    return new Plan(id, voters, options, plan.names, nodes, removed);
+  }
+
+  private static boolean isSet(Object json, String name) {
+    return json instanceof Map<?, ?> map && Boolean.TRUE.equals(map.get(name));
   }
 
   private static List<String> strings(@Nullable Object json, String name) throws IOException {

@@ -7,6 +7,9 @@ import io.millrace.config.InvalidConfiguration;
 import io.millrace.config.NodeConfig;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks a plan's hosts, and each node's settings as its start will.
 final class PlanCheck {
+  private static final int CONNECT_TIMEOUT_MS = 3_000;
+
   private final Plan plan;
   private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -28,7 +33,7 @@ final class PlanCheck {
 
   /// @param stored the settings of its nodes may have been corrected on the hosts
   /// @return warnings
-  /// @throws CommandFailure if a node could not start or join
+  /// @throws CommandFailure if a node could not start or join, or if a removed one is running
   static Set<String> run(Plan plan, @Nullable Plan stored) {
     if (plan.nodes().stream().map(it -> Hosts.isLoopback(it.host())).distinct().count() > 1) {
       throw CommandFailure.usage(
@@ -41,8 +46,26 @@ final class PlanCheck {
         check.checkSettings(node);
       }
     }
+    for (Node node : plan.removed()) {
+      if (stored != null && stored.nodes().contains(node)) {
+        check.checkStopped(node);
+      }
+    }
     check.checkRedundancy();
     return check.warnings;
+  }
+
+  /// A broker that the plan omits would get no new certificate or CA.
+  private void checkStopped(Node node) {
+    try (var socket = new Socket()) {
+      var address = new InetSocketAddress(node.host(), plan.port(Listener.CLIENTS));
+      socket.connect(address, CONNECT_TIMEOUT_MS);
+    } catch (IOException _) {
+      return;
+    }
+    throw CommandFailure.failed(
+        plan.address(node, Listener.CLIENTS) + " still accepts connections",
+        "first drain, stop and unregister the broker: see docs/operate/balance.md#remove-a-broker");
   }
 
   private void checkSettings(Node node) {

@@ -16,6 +16,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -141,6 +143,29 @@ class ClusterInitTest {
         .containsEntry("num.partitions", "5");
     assertThat(file("h1")).doesNotExist();
     assertThat(profiles().named("prod").bootstrap()).isEqualTo("h4:9092,h2:9092,h3:9092");
+  }
+
+  @Test
+  void aStoppedBrokerIsRemovedAndItsIdIsNotUsedAgain() throws IOException {
+    int port;
+    try (var broker = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      port = broker.getLocalPort();
+      init("127.0.0.2 127.0.0.1 127.0.0.3 --controllers 127.0.0.2 --insecure --base-port " + port);
+      Map<Path, String> before = contents();
+
+      assertThatThrownBy(() -> init("--remove 127.0.0.1")).hasMessageContaining("still accepts");
+      assertThat(contents()).isEqualTo(before);
+    }
+    init("--remove 127.0.0.1");
+    init("--remove 127.0.0.1");
+
+    assertThat(file("127.0.0.1")).doesNotExist();
+    assertThat(profiles().named("prod").bootstrap())
+        .isEqualTo("127.0.0.2:%s,127.0.0.3:%s", port, port);
+    init("127.0.0.1 --add");
+    init("127.0.0.4 --replace 127.0.0.3");
+    assertThat(settings("127.0.0.1")).containsEntry("node.id", "4");
+    assertThat(settings("127.0.0.4")).containsEntry("node.id", "3");
   }
 
   @Test
@@ -304,6 +329,9 @@ class ClusterInitTest {
           h4 --replace h9                   | not a host of this cluster
           h2 --replace h1                   | already node 2
           h4 h5 --replace h1                | one new host
+          --remove h9                       | not a host of this cluster
+          --remove h1                       | is a controller
+          h4 --remove h1                    | no other change
           --add --controllers h1,h2         | 2 controllers
           h4 --add --base-port 7000         | --add takes only
           """)
