@@ -1,28 +1,29 @@
-package io.millrace.acceptance.links;
+package io.millrace.acceptance.harness;
 
-import io.millrace.acceptance.harness.LinkedNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.concurrent.ThreadLocalRandom;
 
 /// A port that forwards to one cluster at a time, in place of a DNS name. As with DNS, moving it
 /// leaves open connections alone.
-final class BootstrapName implements AutoCloseable {
+public final class BootstrapName implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
-  private volatile int targetPort;
+  private volatile String servers;
 
-  BootstrapName(LinkedNode target) throws IOException {
-    moveTo(target);
+  /// @param servers as in `bootstrap.servers`; each connection goes to any one of them
+  public BootstrapName(String servers) throws IOException {
+    this.servers = servers;
     Thread.startVirtualThread(this::accept);
   }
 
-  String address() {
+  public String address() {
     return "127.0.0.1:" + listener.getLocalPort();
   }
 
-  void moveTo(LinkedNode target) {
-    targetPort = Integer.parseInt(target.node.bootstrap().split(":", 2)[1]);
+  public void moveTo(String servers) {
+    this.servers = servers;
   }
 
   private void accept() {
@@ -37,8 +38,10 @@ final class BootstrapName implements AutoCloseable {
   }
 
   private void forward(Socket client) {
+    String[] all = servers.split(",");
+    String[] target = all[ThreadLocalRandom.current().nextInt(all.length)].split(":", 2);
     try (client;
-        var server = new Socket(InetAddress.getLoopbackAddress(), targetPort)) {
+        var server = new Socket(target[0], Integer.parseInt(target[1]))) {
       Thread.startVirtualThread(() -> copy(client, server));
       copy(server, client);
     } catch (IOException _) {

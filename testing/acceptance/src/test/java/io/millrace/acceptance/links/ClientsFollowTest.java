@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.BootstrapName;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.LinkedNode;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -57,7 +58,7 @@ class ClientsFollowTest {
     east.run("topic create orders numbers payments count-classic count-streams -p 1")
         .expectSuccess();
     west.execute("create peer");
-    try (var name = new BootstrapName(east);
+    try (var name = new BootstrapName(east.node.bootstrap());
         var clients = new Clients(name.address());
         var classic = new GroupMember(clients, "orders", "classic");
         var consumer = new GroupMember(clients, "orders", "consumer");
@@ -81,7 +82,7 @@ class ClientsFollowTest {
       }
       switchOver(kind);
       Files.deleteIfExists(state.resolve("pause"));
-      name.moveTo(west);
+      name.moveTo(west.node.bootstrap());
 
       List<String> after = send(producer, "after");
       assertThat(Topics.values(west.clients(), "orders"))

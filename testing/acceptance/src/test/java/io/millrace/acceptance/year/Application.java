@@ -9,11 +9,13 @@ import java.util.function.Supplier;
 /// A thread that repeats a client's rounds, and creates the client again after an error, as a
 /// supervisor would.
 final class Application {
-  private static final Duration PAUSE = Duration.ofMillis(400);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   interface Client extends AutoCloseable {
     /// Does some work that needs the cluster.
-    void round();
+    ///
+    /// @return false if there was none
+    boolean round();
 
     @Override
     void close();
@@ -23,6 +25,8 @@ final class Application {
   private final String name;
   private final Thread thread;
   private final AtomicLong rounds = new AtomicLong();
+  private volatile long hurriedRounds;
+  private volatile long maxRounds = Long.MAX_VALUE;
   private volatile boolean stopping;
   private boolean interruptible;
 
@@ -49,9 +53,12 @@ final class Application {
     setInterruptible(true);
     try {
       while (!stopping) {
-        client.round();
-        rounds.incrementAndGet();
-        LockSupport.parkNanos(PAUSE.toNanos());
+        if (rounds.get() < maxRounds && client.round()) {
+          rounds.incrementAndGet();
+        }
+        if (rounds.get() >= hurriedRounds) {
+          LockSupport.parkNanos(PAUSE.toNanos());
+        }
       }
     } finally {
       setInterruptible(false);
@@ -64,8 +71,17 @@ final class Application {
     Thread.interrupted();
   }
 
-  long rounds() {
-    return rounds.get();
+  /// Does this many more rounds without a pause.
+  ///
+  /// @param thenRest whether to keep the client idle afterwards, until the next call
+  void hurry(int count, boolean thenRest) {
+    hurriedRounds = rounds.get() + count;
+    maxRounds = thenRest ? hurriedRounds : Long.MAX_VALUE;
+    LockSupport.unpark(thread);
+  }
+
+  void awaitRounds() {
+    Await.until(name + " continues", Wait.PATIENCE, rounds::get, it -> it >= hurriedRounds);
   }
 
   /// Ends after the current round.

@@ -5,14 +5,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 
 /// The clients that run during an operation: two producers, a group's member, and a queue's worker.
-/// They stop for each audit, and start again with another codec and group protocol.
+/// The producers rest during each audit. Each start draws the codecs and the group protocol.
 final class Applications {
   static final String USER = "shop";
 
@@ -38,9 +37,10 @@ final class Applications {
     this.site = site;
   }
 
-  /// Connects them to the primary, unless they are running.
+  /// Connects them to the primary, or lets the resting ones continue.
   void start() {
     if (!readers.isEmpty()) {
+      writers.forEach(it -> it.hurry(0, false));
       return;
     }
     Clients clients = site.applicationClients();
@@ -60,23 +60,35 @@ final class Applications {
 
   /// Waits until each producer has begun and completed two rounds.
   void awaitWrites() {
-    List<Long> before = writers.stream().map(Application::rounds).toList();
-    Wait.until(
-        "the producers continue",
-        () ->
-            IntStream.range(0, before.size())
-                .allMatch(it -> writers.get(it).rounds() >= before.get(it) + 3));
+    advance(writers, 3, false);
   }
 
-  /// Stops the producers, and the consumers once they have received all records.
-  void finish() {
-    finish(writers);
+  /// Waits until the consumers too have begun and completed a round.
+  void awaitAll() {
+    awaitWrites();
+    advance(readers, 2, false);
+  }
+
+  /// As [#awaitWrites], but then keeps the producers idle, and waits until the consumers have
+  /// received all records.
+  void rest() {
+    advance(writers, 3, true);
     for (String topic : List.of(ORDERS, EVENTS, JOBS)) {
       Wait.until(
           "all records of " + topic + " are delivered",
           () -> site.ledger.undelivered(topic).stream().findFirst(),
           Optional::isEmpty);
     }
+  }
+
+  private static void advance(List<Application> some, int rounds, boolean thenRest) {
+    some.forEach(it -> it.hurry(rounds, thenRest));
+    some.forEach(Application::awaitRounds);
+  }
+
+  /// Stops them after their current round.
+  void finish() {
+    finish(writers);
     finish(readers);
   }
 
@@ -108,12 +120,13 @@ final class Applications {
     }
 
     @Override
-    public void round() {
+    public boolean round() {
       var records = consumer.poll(Duration.ofMillis(500));
       records.forEach(it -> site.ledger.deliver(Ledger.Entry.of(it)));
       if (!records.isEmpty()) {
         consumer.commitSync();
       }
+      return !records.isEmpty();
     }
 
     @Override
@@ -131,7 +144,7 @@ final class Applications {
     }
 
     @Override
-    public void round() {
+    public boolean round() {
       var jobs = consumer.poll(Duration.ofMillis(500));
       for (var job : jobs) {
         site.ledger.deliver(Ledger.Entry.of(job));
@@ -145,6 +158,7 @@ final class Applications {
                   .forEach(it -> site.ledger.acceptJob(Ledger.Entry.of(it)));
             }
           });
+      return !jobs.isEmpty();
     }
 
     @Override

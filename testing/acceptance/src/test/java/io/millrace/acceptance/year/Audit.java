@@ -26,7 +26,7 @@ final class Audit {
   static final String IDLE_GROUP = "reports";
 
   /// These warnings are true on an overloaded machine, of small disks, or of a group whose member
-  /// restarts for each operation.
+  /// restarts often.
   private static final Set<String> EXPECTED_WARNINGS =
       Set.of(
           "clock",
@@ -39,11 +39,10 @@ final class Audit {
   private final Set<String> ignoredWarnings = new HashSet<>(EXPECTED_WARNINGS);
 
   /// The applications must continue, and the applications' topics and the idle group must have what
-  /// the ledger requires. It leaves the applications stopped.
+  /// the ledger requires. It leaves the producers resting.
   static void checkApplications(Site site) {
     site.applications.start();
-    site.applications.awaitWrites();
-    site.applications.finish();
+    site.applications.rest();
     compare(site, Applications.TOPICS);
     var found = committed(site.primary);
     var expected = Map.copyOf(site.committed);

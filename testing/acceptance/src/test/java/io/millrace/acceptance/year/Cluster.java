@@ -48,6 +48,8 @@ final class Cluster implements AutoCloseable {
       group.consumer.session.timeout.ms=10000
       group.share.min.heartbeat.interval.ms=1000
       group.share.heartbeat.interval.ms=1000
+      group.share.min.session.timeout.ms=10000
+      group.share.session.timeout.ms=10000
       leader.return.delay.ms=2000
       log.cleaner.backoff.ms=1000
       log.retention.check.interval.ms=1000
@@ -193,11 +195,15 @@ final class Cluster implements AutoCloseable {
   }
 
   Clients withCertificate(Path file) {
+    return clients(bootstrap(false), certificateSettings(file));
+  }
+
+  Map<String, String> certificateSettings(Path file) {
     Map<String, String> settings = trustSettings();
     settings.put("security.protocol", "SSL");
     settings.put("ssl.keystore.type", "PEM");
     settings.put("ssl.keystore.location", file.toString());
-    return clients(bootstrap(false), settings);
+    return settings;
   }
 
   Clients withPassword(String user, String password) {
@@ -220,10 +226,10 @@ final class Cluster implements AutoCloseable {
     return new TreeMap<>(Map.of("ssl.truststore.type", "PEM", "ssl.truststore.location", ca));
   }
 
-  private static Clients clients(String bootstrap, Map<String, String> security) {
+  static Clients clients(String bootstrap, Map<String, String> security) {
     Map<String, Object> settings = new HashMap<>(security);
     settings.put("request.timeout.ms", 10_000);
-    settings.put("metadata.max.age.ms", 3_000);
+    settings.put("metadata.max.age.ms", 10_000);
     settings.put("enable.metrics.push", false);
     return new Clients(bootstrap, settings);
   }

@@ -1,7 +1,6 @@
 package io.millrace.acceptance.year;
 
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +34,14 @@ final class Credentials {
     runbook.with("billing", Applications.USER).with("SERIAL", leaked).runOffline("cert create");
     redeploy(site);
     runbook.runOffline("cert list");
-    withdraw(site, site.primary.withCertificate(leaked), () -> runbook.run("cert revoke"));
+    withdraw(
+        site, site.primary.withCertificate(leaked), () -> runbook.runRepeatable("cert revoke"));
+    if (site.sharedName != null) {
+      withdraw(
+          site,
+          site.mirror.withCertificate(leaked),
+          () -> site.mirror.run("cert revoke %s --execute", leaked));
+    }
   }
 
   /// The withdrawal must also end a connection that is open.
@@ -67,6 +73,7 @@ final class Credentials {
     Path former = copy(site, cluster.certificate("admin"));
     runbook.runOffline("cert ca add");
     cluster.installFiles();
+    Links.updateTrust(site);
     redeploy(site);
     runWhenLoaded(site, runbook, "cert ca switch");
     if (!site.shape.passwords()) {
@@ -74,22 +81,16 @@ final class Credentials {
     }
     redeploy(site);
     runWhenLoaded(site, runbook, "cert ca retire");
+    Links.updateTrust(site, "--accept", "weakens-guarantee");
     site.withdrawn.add(cluster.withCertificate(former));
   }
 
-  /// Repeats a command until all nodes have loaded their files, and installs the next ones. The
-  /// folder still lists removed brokers, so proceeding without them needs consent.
+  /// Repeats a command until all nodes have loaded their files, and installs the next ones.
   private static void runWhenLoaded(Site site, Runbook runbook, String command) throws IOException {
-    Program.Ended ended =
-        Wait.until(
-            "all nodes have loaded their files",
-            () -> site.run(runbook.command(command), ""),
-            it ->
-                site.primary.hosts.stream()
-                    .noneMatch(host -> it.err().contains(host.address + ":")));
-    if (ended.exitCode() != 0) {
-      runbook.runOffline(command, "--accept", "unknown");
-    }
+    Wait.until(
+        "all nodes have loaded their files",
+        () -> site.run(runbook.command(command), ""),
+        it -> it.exitCode() == 0);
     site.primary.installFiles();
   }
 

@@ -42,6 +42,10 @@ final class Disasters {
       runbook.run("quorum add 2");
     }
     cluster.remedy("metadata_restored");
+    if (site.mirror != null) {
+      site.mirror.awaitProblem("link_failing");
+      runbook.with("us", site.mirror.name).run("link resume");
+    }
   }
 
   /// Settings and permissions that were removed return from a backup file.
@@ -59,7 +63,7 @@ final class Disasters {
     awaitDefinitions(cluster, 1);
 
     assertThat(runbook.attempt("backup restore").err()).contains("exposes-data");
-    runbook.run("backup restore", "--accept", "exposes-data");
+    runbook.runRepeatable("backup restore", "--accept", "exposes-data");
     Wait.until("the definitions are restored", () -> definitions(cluster), before::equals);
   }
 
@@ -90,6 +94,10 @@ final class Disasters {
     site.mirror = null;
     site.withdrawn.clear();
     site.applications.abort();
+    if (site.sharedName != null) {
+      site.sharedName.close();
+      site.sharedName = null;
+    }
 
     Cluster cluster = site.newCluster(lost.name + "-next");
     site.primary = cluster;
@@ -103,7 +111,7 @@ final class Disasters {
     runbook.with("server.properties", cluster.brokers().getFirst().properties());
     runbook.runOffline("backup verify");
     assertThat(runbook.run("backup restore")).contains("not tiered");
-    runbook.run("backup restore -c server.properties --execute");
+    runbook.runRepeatable("backup restore -c server.properties --execute");
     Wait.until("the definitions are restored", () -> definitions(cluster), before::equals);
     if (!site.shape.passwords()) {
       Setup.addCredentials(site, cluster);

@@ -71,6 +71,8 @@ final class Failures {
       Wait.until(
           "the new node votes", () -> runbook.attempt("quorum add"), it -> it.exitCode() == 0);
     }
+    site.updateName();
+    site.applications.finish();
   }
 
   /// Any host but the only controller.
@@ -125,7 +127,7 @@ final class Failures {
           "health advises to remove " + host,
           () -> cluster.awaitProblem("broker_away").toString().contains("broker remove"));
       cluster.remedy("broker_away");
-      cluster.hosts.remove(host);
+      Scaling.forget(site, host);
     }
     Scaling.balance(site);
   }

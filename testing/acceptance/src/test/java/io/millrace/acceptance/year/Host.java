@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// A machine with one node: a loopback address, a configuration folder, and disks in the site's
 /// mount namespace. The output of all its processes is in `node.log`.
 final class Host {
+  /// The nodes have little to do, and would spend half of their time in the interpreter.
+  private static final String JVM_OPTIONS =
+      " -Xmx256m -XX:Tier3InvocationThreshold=100 -XX:Tier3MinInvocationThreshold=50"
+          + " -XX:Tier3CompileThreshold=1000 -XX:Tier0InvokeNotifyFreqLog=5";
+
   final int id;
   final String address;
   final String zone;
@@ -93,7 +98,7 @@ final class Host {
     String options = Objects.requireNonNullElse(System.getenv("MILLRACE_OPTS"), "");
     return site.mounts
         .inside(version.command(words.toArray(String[]::new)))
-        .with("MILLRACE_OPTS", options + " -Xmx256m")
+        .with("MILLRACE_OPTS", options + JVM_OPTIONS)
         .with("XDG_DATA_HOME", home.resolve("state").toString())
         .within(Wait.PATIENCE);
   }

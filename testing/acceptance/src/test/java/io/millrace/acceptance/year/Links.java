@@ -3,19 +3,22 @@ package io.millrace.acceptance.year;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
+import io.millrace.acceptance.harness.BootstrapName;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
-/// The link to the standby cluster. The applications are restarted with the new primary's address,
-/// like clients that never bootstrap again.
+/// The link to the standby cluster. The applications follow a switch by a shared name. A cluster of
+/// the previous release cannot trust another CA, so its applications are restarted instead.
 final class Links {
   static final String CREATE = "operate/links.md#Create a link";
   static final String DRILL = "operate/links.md#Drill";
   static final String WAY_BACK = "operate/links.md#The way back";
 
+  private static final String TRUST = "secure/two-clusters.md#1. Trust the other CA";
   private static final String PASSWORD = "SECRET";
 
   private Links() {}
@@ -31,6 +34,33 @@ final class Links {
     return settings.entrySet().stream()
         .map(it -> "link.remote." + cluster.name + "." + it)
         .toList();
+  }
+
+  /// Lets both clusters accept the applications' certificates under one name.
+  static void shareName(Site site) throws IOException {
+    var runbook =
+        new Runbook(site, TRUST)
+            .with("eu", site.primary.folder)
+            .with("us", site.mirror.folder)
+            .with("kafka.example.com", "127.0.0.1");
+    runbook.runOffline("cert trust us");
+    runbook.runOffline("cert trust eu");
+    runbook.runOffline("cert renew --bootstrap-name kafka.example.com --dir eu");
+    runbook.runOffline("cert renew --bootstrap-name kafka.example.com --dir us");
+    site.primary.installFiles();
+    site.mirror.installFiles();
+    site.sharedName = new BootstrapName(site.primary.bootstrap(site.shape.passwords()));
+  }
+
+  /// Gives the primary's changed CAs to the mirror, if there is one.
+  static void updateTrust(Site site, String... options) throws IOException {
+    if (site.mirror != null) {
+      new Runbook(site, TRUST)
+          .with("eu", site.primary.folder)
+          .with("us", site.mirror.folder)
+          .runOffline("cert trust eu", options);
+      site.mirror.installFiles();
+    }
   }
 
   static void create(Site site) {
@@ -60,7 +90,7 @@ final class Links {
     Runbook drill = named(site, new Runbook(site, DRILL));
     drill.run("link reverse dr --profile");
     drill.run("config set");
-    drill.run("link reverse dr --execute");
+    drill.runRepeatable("link reverse dr --execute");
     moveApplications(site);
     drill.run("config unset");
   }
@@ -75,9 +105,8 @@ final class Links {
     site.mirror.resume();
     Runbook wayBack = named(site, new Runbook(site, WAY_BACK));
     named(site, runbook).run("link failover dr --profile");
-    runbook.run("link failover dr --execute");
+    runbook.runRepeatable("link failover dr --execute");
     moveApplications(site);
-    site.applications.awaitWrites();
 
     lost.resume();
     Wait.until(
@@ -119,12 +148,16 @@ final class Links {
   }
 
   private static void moveApplications(Site site) {
-    site.applications.abort();
+    if (site.sharedName == null) {
+      site.applications.abort();
+    }
     Cluster former = site.primary;
     site.primary = site.mirror;
     site.mirror = former;
     site.ledger.forgetAcceptedJobs();
+    site.updateName();
     site.applications.start();
+    site.applications.awaitAll();
   }
 
   /// Waits until the mirror, if there is one, has the idle group's offsets, and so all records up

@@ -25,8 +25,7 @@ final class Mistakes {
     }
     awaitEntry(site, topic, "topic_deletion");
     runbook.with("orders", topic).run("trash list");
-    if (site.random.nextInt(3) == 0) {
-      runbook.interrupt("trash restore");
+    if (runbook.maybeInterrupt("trash restore")) {
       // The repetition is refused if the brokers have completed the first attempt.
       Wait.until(
           "the restore is complete",
@@ -77,7 +76,12 @@ final class Mistakes {
         site.pick(List.of("group delete %s", "group reset-offsets %s --to-earliest"))
             .formatted(Audit.IDLE_GROUP);
     withConsent(site, "loses-offsets", mistake);
-    runbook.with("billing", Audit.IDLE_GROUP).run("trash restore billing");
+    if (runbook.with("billing", Audit.IDLE_GROUP).maybeInterrupt("trash restore billing")) {
+      // The repetition is refused if the first attempt was completed. The audit checks the offsets.
+      runbook.attempt("trash restore billing");
+    } else {
+      runbook.run("trash restore billing");
+    }
   }
 
   /// The command must be refused without consent.
@@ -102,12 +106,18 @@ final class Mistakes {
     }
     awaitEntry(site, topic, cause);
     site.ledger.required(topic).forEach(it -> site.ledger.require(copy, it));
-    Program.Ended restore = runbook.with("orders", topic).attempt("trash restore");
+    boolean interrupted = runbook.with("orders", topic).maybeInterrupt("trash restore");
+    Program.Ended restore = runbook.attempt("trash restore");
     if (cause.equals("compaction") && restore.err().contains("--accept loses-records")) {
       // Restarted replicas may assume gaps in their copies. The ledger still requires all records.
       restore = runbook.attempt("trash restore", "--accept", "loses-records");
     }
-    restore.expectSuccess();
+    if (interrupted && restore.exitCode() != 0) {
+      // The repetition is refused if the brokers continue with the first attempt.
+      Wait.until(copy + " exists", () -> runbook.attempt("topic describe").exitCode() == 0);
+    } else {
+      restore.expectSuccess();
+    }
     site.otherTopics.add(copy);
     // An entry that stays would be taken for that of the next mistake. There may be none.
     site.primary.attempt("trash purge %s --execute --accept loses-records", topic);

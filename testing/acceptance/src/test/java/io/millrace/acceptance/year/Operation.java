@@ -18,7 +18,10 @@ enum Operation {
   COMPACTION(Mistakes::compact, _ -> true, "operate/recovery.md#A retention setting was mistyped"),
   OFFSET_RESET(Mistakes::resetOffsets, _ -> true, "operate/trash.md#Trash"),
   DEAD_DISK(Failures::replaceDisk, _ -> true, "operate/recovery.md#Replace a disk"),
-  DEAD_HOST(Failures::replaceHost, _ -> true, "operate/maintenance.md#Replace a host"),
+  DEAD_HOST(
+      Failures::replaceHost,
+      it -> it.offers("cluster init", "--replace"),
+      "operate/maintenance.md#Replace a host"),
   LOST_FOLDER(Failures::loseFolder, _ -> true, "operate/recovery.md#A disk or folder is missing"),
   FULL_DISK(Failures::fillDisk, it -> it.shape.smallDisks(), "operate/disks.md#Free space"),
   DEAD_BROKER(Failures::loseBroker, _ -> true, "operate/balance.md#Repair"),
@@ -31,10 +34,7 @@ enum Operation {
       "operate/recovery.md#A majority of the controllers is lost"),
   NEW_BROKER(
       Scaling::grow, it -> it.primary.brokers().size() < 5, Scaling.ADD_A_BROKER, Scaling.BALANCE),
-  DRAIN(
-      Scaling::drain,
-      it -> !Scaling.spareBrokers(it).isEmpty(),
-      "operate/balance.md#Remove a broker"),
+  DRAIN(Scaling::drain, it -> !Scaling.spareBrokers(it).isEmpty(), Scaling.REMOVE),
   NEW_PARTITION(Scaling::addPartitions, _ -> true, Scaling.BALANCE),
   BACKUP(Disasters::restoreBackup, _ -> true, "operate/backup.md#Backups"),
 
@@ -58,10 +58,22 @@ enum Operation {
       Credentials::changePassword,
       it -> it.shape.passwords(),
       "secure/authentication.md#Passwords"),
-  REMOVED_USER(Credentials::removeUser, _ -> true, "secure/certificates.md#Remove a password user"),
-  LEAKED_KEY(Credentials::revoke, it -> !it.shape.passwords(), Credentials.REVOKE),
-  RENEWAL(Credentials::renew, _ -> true, "operate/maintenance.md#Renew the certificates"),
-  NEW_CA(Credentials::replaceCa, it -> it.mirror == null, "operate/maintenance.md#Replace the CA");
+  REMOVED_USER(
+      Credentials::removeUser,
+      it -> it.offers("user remove", "--disconnect"),
+      "secure/certificates.md#Remove a password user"),
+  LEAKED_KEY(
+      Credentials::revoke,
+      it -> !it.shape.passwords() && it.offers("cert", "revoke"),
+      Credentials.REVOKE),
+  RENEWAL(
+      Credentials::renew,
+      it -> it.offers("cert", "revoke"),
+      "operate/maintenance.md#Renew the certificates"),
+  NEW_CA(
+      Credentials::replaceCa,
+      it -> (it.mirror == null || it.sharedName != null) && it.offers("cert ca", "retire"),
+      "operate/maintenance.md#Replace the CA");
 
   interface Steps {
     void run(Site site, Runbook runbook) throws IOException;

@@ -117,16 +117,29 @@ final class Runbook {
     return site.run(command(start, options), "").expectSuccess().out();
   }
 
-  /// Starts a command as a process, and kills it soon after it has printed its plan.
-  void interrupt(String start) {
-    List<String> words = site.primary.addressed(command(start));
-    site.log("millrace %s, which is killed", String.join(" ", words));
+  /// As [#run], possibly after an [interrupted][#maybeInterrupt] attempt.
+  void runRepeatable(String start, String... options) {
+    maybeInterrupt(start, options);
+    run(start, options);
+  }
+
+  /// One time in three, starts a command as a process, and kills it once it has printed its plan.
+  ///
+  /// @return whether it has done so
+  boolean maybeInterrupt(String start, String... options) {
+    if (site.random.nextInt(3) > 0) {
+      return false;
+    }
+    List<String> words = site.primary.addressed(command(start, options));
+    site.log("millrace %s", String.join(" ", words));
     try (var process = site.process(Version.CURRENT, words).start()) {
       Await.until(
           "the plan is printed",
           Wait.PATIENCE,
           () -> !process.isAlive() || !process.out().isEmpty(),
           printed -> printed);
+      site.log("  %s", process.isAlive() ? "gets SIGKILL" : "has ended before its SIGKILL");
     }
+    return true;
   }
 }

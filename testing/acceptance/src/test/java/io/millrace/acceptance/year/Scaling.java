@@ -6,6 +6,7 @@ import java.util.List;
 /// Adds and removes brokers and partitions, and moves replicas.
 final class Scaling {
   static final String BALANCE = "operate/balance.md#Scaling, rebalancing and repair";
+  static final String REMOVE = "operate/balance.md#Remove a broker";
   static final String ADD_A_BROKER = "start/cluster.md#Add a broker";
 
   private Scaling() {}
@@ -36,17 +37,14 @@ final class Scaling {
 
   static void balance(Site site) {
     site.primary.awaitHealthy();
-    new Runbook(site, BALANCE).run("partition balance --execute");
+    new Runbook(site, BALANCE).runRepeatable("partition balance --execute");
   }
 
   /// A controller stays, and gets replicas again.
   static void drain(Site site, Runbook runbook) {
     Host host = site.pick(spareBrokers(site));
     runbook.with("4", host.id);
-    if (site.random.nextInt(3) == 0) {
-      runbook.interrupt("broker drain");
-    }
-    runbook.run("broker drain");
+    runbook.runRepeatable("broker drain");
     Wait.until(host + " has no replicas", () -> site.primary.replicasOn(host), List::isEmpty);
     Audit.checkDisks(site.primary);
     if (host.controller) {
@@ -56,7 +54,16 @@ final class Scaling {
       host.stop();
       site.primary.awaitProblem("broker_away");
       runbook.run("broker remove");
-      site.primary.hosts.remove(host);
+      forget(site, host);
+    }
+  }
+
+  /// The last step in the removal of a broker.
+  static void forget(Site site, Host host) {
+    site.primary.hosts.remove(host);
+    site.updateName();
+    if (site.offers("cluster init", "--remove")) {
+      new Runbook(site, REMOVE).with("h4", host.address).runOffline("cluster init");
     }
   }
 

@@ -32,6 +32,9 @@ final class Setup {
     }
     Version version = shape.previousRelease() ? Version.PREVIOUS : Version.CURRENT;
     site.primary.init(shape.brokers(), shape.dedicatedControllers(), settings, version);
+    if (shape.linked() && !shape.previousRelease() && site.offers("cert", "trust")) {
+      Links.shareName(site);
+    }
     site.clusters().forEach(it -> it.hosts.forEach(Host::start));
     for (Cluster cluster : site.clusters()) {
       cluster.hosts.forEach(Host::awaitReady);
@@ -66,7 +69,7 @@ final class Setup {
   static void addCredentials(Site site, Cluster cluster) {
     if (site.shape.passwords()) {
       cluster.runWithInput(site.password, "user add " + Applications.USER);
-    } else {
+    } else if (site.sharedName == null || cluster == site.primary) {
       site.run(List.of("cert", "create", Applications.USER, "--dir", "" + cluster.folder), "")
           .expectSuccess();
     }

@@ -1,10 +1,12 @@
 package io.millrace.acceptance.year;
 
+import io.millrace.acceptance.harness.BootstrapName;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.SmallDisk;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +37,9 @@ final class Site implements AutoCloseable {
 
   /// The other cluster of the link.
   @Nullable Cluster mirror;
+
+  /// The name by which the applications reach either of two clusters that trust each other's CA.
+  @Nullable BootstrapName sharedName;
 
   /// Topics that the first cluster has besides the applications'.
   final Set<String> otherTopics = new TreeSet<>();
@@ -74,9 +79,24 @@ final class Site implements AutoCloseable {
 
   /// Kafka's clients with the applications' credentials.
   Clients applicationClients() {
-    return shape.passwords()
-        ? primary.withPassword(Applications.USER, password)
-        : primary.withCertificate(primary.certificate(Applications.USER));
+    Cluster issuer = sharedName == null ? primary : clusters.getFirst();
+    return Cluster.clients(
+        sharedName == null ? primary.bootstrap(shape.passwords()) : sharedName.address(),
+        shape.passwords()
+            ? issuer.passwordSettings(Applications.USER, password)
+            : issuer.certificateSettings(issuer.certificate(Applications.USER)));
+  }
+
+  /// Points the shared name, if there is one, at the primary's brokers.
+  void updateName() {
+    if (sharedName != null) {
+      sharedName.moveTo(primary.bootstrap(shape.passwords()));
+    }
+  }
+
+  /// Whether the help of a command has this word. `millrace.command` may name an earlier release.
+  boolean offers(String command, String word) {
+    return commands.run(List.of((command + " --help").split(" ")), "").out().contains(word);
   }
 
   /// Runs a command on the administrator's machine, and logs it unless it fails again.
@@ -111,9 +131,10 @@ final class Site implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
     try (mounts;
-        commands) {
+        commands;
+        var _ = sharedName) {
       clusters.forEach(Cluster::close);
       applications.abort();
     }

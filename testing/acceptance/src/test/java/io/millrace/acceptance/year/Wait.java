@@ -25,7 +25,7 @@ final class Wait {
           }
           return seen;
         };
-    return Await.until(description, PATIENCE, Duration.ofMillis(500), logged, condition);
+    return Await.until(description, PATIENCE, Duration.ofMillis(400), logged, condition);
   }
 
   static void until(String description, Callable<Boolean> condition) {

@@ -39,7 +39,7 @@ final class Writer implements Application.Client {
   }
 
   @Override
-  public void round() {
+  public boolean round() {
     List<Ledger.Draft> drafts = new ArrayList<>();
     for (String topic : topics) {
       for (int i = 0; i < 6; i++) {
@@ -48,6 +48,7 @@ final class Writer implements Application.Client {
       }
     }
     write(drafts);
+    return true;
   }
 
   void write(List<Ledger.Draft> drafts) {

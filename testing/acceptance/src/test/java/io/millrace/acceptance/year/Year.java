@@ -74,11 +74,14 @@ final class Year {
       Operation operation = i < first.size() ? first.get(i) : site.pick(Operation.possibleAt(site));
       operations.add(operation);
       site.log("=== %s. %s", operations.size(), operation);
-      site.applications.start();
       boolean done =
           attempt(
               site,
               () -> {
+                if (site.random.nextInt(4) == 0) {
+                  site.applications.finish();
+                }
+                site.applications.start();
                 site.applications.awaitWrites();
                 operation.run(site);
               });
