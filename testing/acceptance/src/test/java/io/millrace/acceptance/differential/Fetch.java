@@ -46,6 +46,11 @@ record Fetch(
         partition, partition.leader, partition.startOffset, IsolationLevel.READ_UNCOMMITTED);
   }
 
+  Fetch inOneResponse() {
+    return new Fetch(
+        partition, broker, version, offset, isolation, 1 << 20, currentLeaderEpoch, lastFetchedEpoch);
+  }
+
   /// @return a response whose field `records` has each record under its offset
   ObjectNode readToEnd(Cluster cluster) {
     List<FetchResponse> responses = responses(cluster);

@@ -19,6 +19,7 @@ enum KnownDifference {
   STABLE_OFFSET_AFTER_TRIM("the last stable offset after a trim into an open transaction"),
   LOOKUP_AFTER_TRIM("a lookup by timestamp after a trim"),
   PRODUCER_OF_EMPTY_MARKER("DescribeProducers after a replica has copied a compacted marker"),
+  ABORTED_IN_SMALL_FETCH("a small `read_committed` fetch from a replica that has caught up"),
 
   // Sequences avoid these, because the logs would differ afterwards.
   STALE_INIT("InitProducerId with a stale epoch"),

@@ -50,7 +50,12 @@ record Reads(Comparison comparison, Choices choices) {
 
   private void check(Fetch fetch) {
     comparison.check(
-        fetch.toString(), fetch::readToEnd, atLogStart(fetch.partition(), "lastStableOffset"));
+        fetch.toString(),
+        fetch::readToEnd,
+        atLogStart(fetch.partition(), "lastStableOffset"),
+        KnownDifference.ABORTED_IN_SMALL_FETCH.when((_, millrace) ->
+            fetch.isolation() == IsolationLevel.READ_COMMITTED
+                && fetch.inOneResponse().readToEnd(comparison.kafka()).equals(millrace)));
   }
 
   private static Tolerance atLogStart(Partition partition, String field) {
