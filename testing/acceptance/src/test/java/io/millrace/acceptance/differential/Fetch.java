@@ -48,7 +48,14 @@ record Fetch(
 
   Fetch inOneResponse() {
     return new Fetch(
-        partition, broker, version, offset, isolation, 1 << 20, currentLeaderEpoch, lastFetchedEpoch);
+        partition,
+        broker,
+        version,
+        offset,
+        isolation,
+        1 << 20,
+        currentLeaderEpoch,
+        lastFetchedEpoch);
   }
 
   /// @return a response whose field `records` has each record under its offset
