@@ -33,11 +33,22 @@ record Demand(
 
   private double cores() {
     CpuLoad load = requests().cpuLoad(hardware.cores);
-    return load.cores() + (tiered ? load.gbPerSecond() * CPU_SECONDS_PER_GB_UPLOADED : 0);
+    double transactions =
+        workload.isCheckout()
+            ? new Transactions(workload, partitionsPerTopic(), replicas, nodes)
+                .cores(hardware.cores)
+            : 0;
+    return load.cores()
+        + transactions
+        + (tiered ? load.gbPerSecond() * CPU_SECONDS_PER_GB_UPLOADED : 0);
   }
 
   Requests requests() {
-    return new Requests(workload, partitions, replicas, nodes);
+    return new Requests(workload, partitionsPerTopic(), replicas, nodes);
+  }
+
+  private long partitionsPerTopic() {
+    return partitions / workload.topics();
   }
 
   double heapBytesPerReplica() {

@@ -7,6 +7,7 @@ import io.millrace.admin.sizing.RequestRates;
 ///
 /// Where the number of clients is unknown, each produce request is assumed to be fetched alone.
 ///
+/// @param partitions that the producers write to
 /// @param replicas online replicas per partition, on average
 /// @param nodes online nodes
 record Requests(Workload workload, long partitions, double replicas, double nodes) {
@@ -34,7 +35,7 @@ record Requests(Workload workload, long partitions, double replicas, double node
     if (workload.producers == null) {
       return perBatch;
     }
-    double perConnection = workload.messagesPerSecond / workload.producers / leaders();
+    double perConnection = workload.inputPerSecond() / workload.producers / leaders();
     return Math.min(
         1 + perConnection * workload.lingerMs / 1_000, perBatch * partitionsPerLeader());
   }
@@ -43,13 +44,16 @@ record Requests(Workload workload, long partitions, double replicas, double node
     if (workload.producers == null) {
       return Math.min(messagesPerRequest(), workload.partitionsPerRequest);
     }
-    // The expected number of different partitions among the messages.
-    double choices = partitionsPerLeader();
-    return choices * (1 - Math.pow(1 - 1 / choices, messagesPerRequest()));
+    return distinct(partitionsPerLeader(), messagesPerRequest());
+  }
+
+  /// The expected number of different partitions or leaders among some messages.
+  static double distinct(double choices, double messages) {
+    return choices <= 1 ? 1 : choices * (1 - Math.pow(1 - 1 / choices, Math.max(1, messages)));
   }
 
   private double producePerSecond() {
-    return workload.messagesPerSecond / messagesPerRequest();
+    return workload.inputPerSecond() / messagesPerRequest();
   }
 
   private double leaders() {

@@ -62,7 +62,8 @@ public final class SizeCommand implements Callable<Integer> {
   private static void validate(OptionSpec option) {
     String name = option.longestName();
     boolean mayBeZero =
-        name.equals("--readers") || name.equals("--linger-ms") || name.endsWith("-price");
+        List.of("--readers", "--linger-ms", "--commit-interval").contains(name)
+            || name.endsWith("-price");
     if (option.getValue() instanceof Number number) {
       double value = number.doubleValue();
       if (value < 0 || (value == 0 && !mayBeZero)) {
@@ -75,6 +76,19 @@ public final class SizeCommand implements Callable<Integer> {
 
   private void rejectConflicts() {
     var given = spec.commandLine().getParseResult();
+    if (workload.isCheckout() == (workload.messagesPerSecond != null)) {
+      throw CommandFailure.usage(
+          "the load needs either --messages-per-second or --orders-per-minute", "give one of them");
+    }
+    for (String option : List.of("--workers", "--commit-interval")) {
+      if (!workload.isCheckout() && given.hasMatchedOption(option)) {
+        throw CommandFailure.usage(option + " needs --orders-per-minute", "omit it");
+      }
+    }
+    if (workload.isCheckout() && workload.readers == 0) {
+      throw CommandFailure.usage(
+          "--orders-per-minute with --readers 0", "the workers are one of the groups");
+    }
     if (workload.producers != null && given.hasMatchedOption("--partitions-per-request")) {
       throw CommandFailure.usage(
           "--partitions-per-request is derived from --producers", "omit one of them");
@@ -110,6 +124,9 @@ public final class SizeCommand implements Callable<Integer> {
     }
     if (workload.producers != null) {
       line("  messages per produce request: %,.2f", sizing.messagesPerRequest());
+    }
+    if (workload.isCheckout()) {
+      line("  transactions per second: %,.0f", workload.transactionsPerSecond());
     }
     if (sizing.tiered()) {
       line("  object store: %s", ByteCount.text((long) sizing.storeBytes()));
@@ -159,6 +176,9 @@ public final class SizeCommand implements Callable<Integer> {
             "cross_zone_bytes_per_second_without_client_rack",
                 sizing.crossZoneBytesPerSecondWithoutClientRack(),
             "monthly_cost", prices.monthly(sizing));
+    if (workload.isCheckout()) {
+      result.put("transactions_per_second", workload.transactionsPerSecond());
+    }
     if (workload.replicas > 1) {
       result.put("rebuild_seconds", sizing.rebuildSeconds());
     }

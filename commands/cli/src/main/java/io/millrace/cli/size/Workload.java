@@ -1,16 +1,32 @@
 package io.millrace.cli.size;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The traffic that a cluster must carry and retain.
 final class Workload {
+  @Option(names = "--messages-per-second", paramLabel = "N/S", description = "Produced messages.")
+  @Nullable Double messagesPerSecond;
+
   @Option(
-      names = "--messages-per-second",
-      paramLabel = "N/S",
-      required = true,
-      description = "Produced messages.")
-  double messagesPerSecond;
+      names = "--orders-per-minute",
+      paramLabel = "N",
+      description =
+          "Instead: a checkout, whose workers turn each order into an invoice in a transaction.")
+  @Nullable Double ordersPerMinute;
+
+  @Option(
+      names = "--workers",
+      paramLabel = "N",
+      description = "Of the checkout. Each needs a partition of both topics.")
+  int workers = 24;
+
+  @Option(
+      names = "--commit-interval",
+      paramLabel = "MS",
+      description = "Between the commits of a worker; 0 commits each order.")
+  double commitIntervalMs = 100;
 
   @Option(names = "--message-bytes", paramLabel = "BYTES", description = "After compression.")
   double messageBytes = 1_000;
@@ -72,8 +88,29 @@ final class Workload {
   @Option(names = "--tls", description = "Clients and replication use TLS.")
   boolean tls;
 
+  boolean isCheckout() {
+    return ordersPerMinute != null;
+  }
+
+  /// The messages of the producers, without a checkout's invoices.
+  double inputPerSecond() {
+    return ordersPerMinute != null
+        ? ordersPerMinute / 60
+        : Objects.requireNonNull(messagesPerSecond);
+  }
+
+  /// Of a checkout.
+  double transactionsPerSecond() {
+    return Math.min(inputPerSecond(), workers * 1e3 / commitIntervalMs);
+  }
+
+  /// A checkout's orders and invoices have the same size, partitions and readers.
+  int topics() {
+    return isCheckout() ? 2 : 1;
+  }
+
   double bytesPerSecond() {
-    return messagesPerSecond * messageBytes;
+    return topics() * inputPerSecond() * messageBytes;
   }
 
   /// 1 if it is not known.
@@ -96,7 +133,9 @@ final class Workload {
   /// The number that the clients need. A [Sizing] may have more.
   long partitions() {
     return Math.max(
-        Math.max(minPartitions, membersPerGroup()),
+        Math.max(
+            minPartitions,
+            (long) topics() * Math.max(membersPerGroup(), isCheckout() ? workers : 1)),
         (long) Math.ceil(bytesPerSecond() / 1e6 / partitionMbPerSecond));
   }
 }

@@ -91,6 +91,47 @@ class SizeCommandTest {
   }
 
   @Test
+  void aCheckoutStoresOrdersAndInvoicesAndCommitsAtItsInterval() throws IOException {
+    JsonNode sizing = checkout("--orders-per-minute 600000 --workers 50 --commit-interval 200");
+
+    assertThat(sizing.at("/resources/disk_writes/total").asDouble()).isEqualTo(2 * 1e4 * 250 * 3);
+    assertThat(sizing.path("partitions").asInt()).isEqualTo(100);
+    assertThat(sizing.path("transactions_per_second").asDouble()).isEqualTo(250);
+    assertThat(checkout("--orders-per-minute 60").path("transactions_per_second").asDouble())
+        .as("no transaction is empty")
+        .isOne();
+  }
+
+  /// The measurements are those that the manual quotes.
+  @ParameterizedTest
+  @CsvSource({"51000, 24, 0, 1.19", "2000000, 2, 100, 0.8"})
+  void theCheckoutModelAgreesWithItsMeasurements(int orders, int workers, int ms, double cores)
+      throws IOException {
+    JsonNode sizing =
+        checkout(
+            "--orders-per-minute %d --workers %d --commit-interval %d --min-partitions 48 --cores 4"
+                .formatted(orders, workers, ms));
+
+    assertThat(sizing.path("nodes").asInt()).isEqualTo(3);
+    assertThat(sizing.at("/resources/cpu/total").asDouble()).isCloseTo(cores, withinPercentage(10));
+  }
+
+  @Test
+  void aCommitForEachOrderNeedsMoreNodesThanBatches() throws IOException {
+    JsonNode each = checkout("--orders-per-minute 6000000 --commit-interval 0");
+
+    assertThat(each.path("limit").asText()).isEqualTo("cpu");
+    assertThat(each.path("nodes").asInt())
+        .isGreaterThan(2 * checkout("--orders-per-minute 6000000").path("nodes").asInt());
+  }
+
+  private static JsonNode checkout(String options) throws IOException {
+    String command =
+        "size --json --message-bytes 250 --readers 1 --producers 1 --retention-days 1 ";
+    return new ObjectMapper().readTree(CommandRun.of((command + options).split(" ")).out());
+  }
+
+  @Test
   void producerStateCanLimitACluster() throws IOException {
     JsonNode sizing = untiered("--producers 100000 --min-partitions 10000");
 
@@ -147,6 +188,9 @@ class SizeCommandTest {
   void anOptionThatWouldBeIgnoredIsRejected() {
     assertThat(size("--linger-ms 10").err()).contains("--linger-ms needs --producers");
     assertThat(size("--producers 9 --partitions-per-request 2").err()).contains("is derived from");
+    assertThat(size("--workers 9").err()).contains("--workers needs --orders-per-minute");
+    assertThat(size("--orders-per-minute 9").err()).contains("needs either");
+    assertThat(CommandRun.of("size").err()).contains("needs either");
   }
 
   @Test

@@ -22,6 +22,10 @@ class SizingTest {
         workload.producers = (int) logUniform(random, 1, 1e4);
         workload.consumers = (int) logUniform(random, 100, 1e4);
       }
+      if (i % 10 == 0) {
+        workload.ordersPerMinute = 30 * workload.inputPerSecond();
+        workload.commitIntervalMs = i % 20 == 0 ? 0 : 100;
+      }
       assertFeasible("plan " + i, Sizing.of(workload, hardware, random.nextBoolean()));
     }
   }
