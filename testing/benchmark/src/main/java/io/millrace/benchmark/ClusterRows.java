@@ -86,8 +86,9 @@ final class ClusterRows {
         cluster("replicated-small", BatchLoad.wide(64, Map.of())).titled(small + requests),
         cluster("replicated-durable", BatchLoad.wide(64, Topic.DURABLE))
             .titled(small + ", flush.messages=1" + requests),
-        checkout("checkout", LoadShape.CHECKOUT, 33_334, CheckoutLoad::steady),
-        checkout("checkout-each", LoadShape.checkout(24, 24, 250, 0), 500, CheckoutLoad::steady),
+        checkout("checkout", LoadShape.CHECKOUT, 33_334, CheckoutLoad::steady, FLOOR),
+        checkout(
+            "checkout-each", LoadShape.checkout(24, 24, 250, 0), 500, CheckoutLoad::steady, FLOOR),
         checkout("checkout-kill", LoadShape.CHECKOUT, 33_334, CheckoutLoad::throughKill),
         cluster("transactions-small", each(TransactionalOrders::small))
             .titled(orders + "one producer commits one order per partition in each transaction"),
@@ -217,8 +218,12 @@ final class ClusterRows {
   }
 
   private static RowSpec checkout(
-      String name, LoadShape shape, int rate, Function<CheckoutLoad, Runner> runner) {
-    return cluster(name, trial -> runner.apply(new CheckoutLoad(trial, shape, rate)))
+      String name,
+      LoadShape shape,
+      int rate,
+      Function<CheckoutLoad, Runner> runner,
+      Trait... traits) {
+    return cluster(name, trial -> runner.apply(new CheckoutLoad(trial, shape, rate)), traits)
         .titled(
             "%s: %s x 3 replicas; %s orders/s"
                 .formatted(WITHOUT_TLS, shape.description(), Counts.grouped(rate)));

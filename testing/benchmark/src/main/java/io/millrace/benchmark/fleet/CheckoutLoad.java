@@ -69,7 +69,7 @@ public final class CheckoutLoad {
         });
   }
 
-  private Measurement measure(Trial run) {
+  Measurement measure(Trial run) {
     long commitsBefore = generator.commit();
     Meter meter = run.meter();
     Step step = generator.run(rate, seconds(run));
@@ -90,7 +90,7 @@ public final class CheckoutLoad {
   }
 
   /// Fails unless every acknowledged order has exactly one invoice.
-  private String account() {
+  String account() {
     Verdict verdict = generator.verdict();
     LoadException.require(verdict.passed(), verdict.description());
     return verdict.description();

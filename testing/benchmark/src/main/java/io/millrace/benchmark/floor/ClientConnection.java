@@ -1,14 +1,19 @@
 package io.millrace.benchmark.floor;
 
+import io.millrace.toolkit.load.wire.Wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.jspecify.annotations.Nullable;
 
 /// Responds to a client's requests in order: to changes when all followers have them, and to
@@ -16,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
   private final Channel channel;
   private final NodeState state;
-  private final List<FollowerConnection> followers;
+  private final Followers followers;
+  private final Transactions transactions;
   private final Turn turn;
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
   private final FetchSession session = new FetchSession(this::wake);
@@ -24,35 +30,36 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
   /// Whether the [Turn] will call [#respond].
   boolean isAwake;
 
+  /// A Produce that waits for its coordinator, and the requests behind it.
+  private final ArrayDeque<ByteBuf> paused = new ArrayDeque<>();
+
   /// A request without its response.
   private final class Pending implements Runnable {
     /// Null for a fetch.
     private final @Nullable ByteBuf response;
 
-    private final List<Replica> appended;
-    private int missingAcknowledgements;
+    private boolean isReady;
 
-    Pending(@Nullable ByteBuf response, List<Replica> appended) {
+    Pending(@Nullable ByteBuf response) {
       this.response = response;
-      this.appended = appended;
+      pending.add(this);
     }
 
-    /// This node or a follower has applied it.
+    /// The request is done.
     @Override
     public void run() {
-      if (--missingAcknowledgements == 0) {
-        appended.forEach(Replica::commitNextBatch);
-        wake();
-      }
+      isReady = true;
+      wake();
     }
   }
 
   ClientConnection(
-      Channel channel, NodeState state, List<FollowerConnection> followers, Turn turn) {
+      Channel channel, NodeState state, Followers followers, Transactions transactions) {
     this.channel = channel;
     this.state = state;
     this.followers = followers;
-    this.turn = turn;
+    this.transactions = transactions;
+    this.turn = followers.turn();
   }
 
   @Override
@@ -68,38 +75,60 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws IOException {
-    ApiKeys api = Request.api(frame);
-    if (api == ApiKeys.FETCH) {
-      // A consumer closes its session while its last fetch still waits.
-      if (session.endWait()) {
-        respond();
-      }
-      session.update(frame, state);
-      pending.add(new Pending(null, List.of()));
-      wake();
-    } else if (api == ApiKeys.PRODUCE) {
-      List<Replica> appended = new ArrayList<>(1);
-      replicate(frame, new Pending(Appends.asLeader(frame, state, appended), appended));
-    } else {
-      Request request = Request.decode(frame);
-      var next = new Pending(request.encode(state.apply(request.body())), List.of());
-      if (api == ApiKeys.CREATE_TOPICS || api == ApiKeys.DELETE_TOPICS) {
-        replicate(frame, next);
-      } else {
-        pending.add(next);
-        wake();
-      }
+    if (!paused.isEmpty() || !tryHandle(frame)) {
+      paused.add(frame.retain());
     }
   }
 
-  private void replicate(ByteBuf frame, Pending request) {
-    pending.add(request);
-    request.missingAcknowledgements = followers.size() + 1;
-    request.run();
-    for (FollowerConnection follower : followers) {
-      follower.forward(frame, request);
+  private void resume() {
+    try {
+      while (paused.peek() instanceof ByteBuf frame && tryHandle(frame)) {
+        paused.remove().release();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    turn.requestFlush();
+  }
+
+  /// Returns false if [#resume] must repeat the call.
+  private boolean tryHandle(ByteBuf frame) throws IOException {
+    switch (Request.api(frame)) {
+      case FETCH -> {
+        // A consumer closes its session while its last fetch still waits.
+        if (session.endWait()) {
+          respond();
+        }
+        session.update(frame, state);
+        new Pending(null).run();
+      }
+      case PRODUCE -> {
+        if (Appends.join(frame, state) instanceof Appends.Joining joining) {
+          transactions.add(
+              joining.producerId(),
+              joining.partitions(),
+              () -> channel.eventLoop().execute(this::resume));
+          return false;
+        }
+        List<Replica> appended = new ArrayList<>(1);
+        followers.replicate(frame, appended, new Pending(Appends.asLeader(frame, state, appended)));
+      }
+      case ADD_PARTITIONS_TO_TXN ->
+          transactions.onAdd(
+              Request.body(frame, new Wire()), new Pending(new Response(0, 0).end()));
+      default -> handle(frame, Request.decode(frame));
+    }
+    return true;
+  }
+
+  private void handle(ByteBuf frame, Request request) throws IOException {
+    var next = new Pending(request.encode(state.apply(request.body())));
+    switch (request.body()) {
+      case CreateTopicsRequestData _, DeleteTopicsRequestData _ ->
+          followers.replicate(frame, List.of(), next);
+      case TxnOffsetCommitRequestData commit -> transactions.commitOffsets(commit, next);
+      case EndTxnRequestData end -> transactions.end(end, next);
+      default -> next.run();
+    }
   }
 
   private void wake() {
@@ -116,7 +145,7 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> {
   void respond() {
     boolean hasWritten = false;
     while (pending.peek() instanceof Pending next
-        && (next.response == null ? session.canRespond() : next.missingAcknowledgements == 0)) {
+        && (next.response == null ? session.canRespond() : next.isReady)) {
       pending.remove();
       if (next.response == null) {
         session.respond(channel);

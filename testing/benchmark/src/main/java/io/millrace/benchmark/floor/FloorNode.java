@@ -83,28 +83,34 @@ public final class FloorNode {
             .build();
   }
 
-  /// Clients can connect only when all other nodes are connected. A failed flush ends the process.
+  /// Clients are served only when all other nodes are connected. A failed flush ends the process.
   private void run(int self, List<Integer> clientPorts, List<Integer> peerPorts, Path directory)
       throws IOException, InterruptedException {
     var flusher = new Flusher(directory);
     var state = new NodeState(directory, clientPorts, flusher);
-    listen(peerPorts.get(self), _ -> new LeaderConnection(state));
-    List<FollowerConnection> followers = new ArrayList<>();
-    for (int i = 0; i < peerPorts.size(); i++) {
-      if (i != self) {
-        followers.add(connect(peerPorts.get(i)));
-      }
-    }
-    var turn = new Turn(loop.next(), followers);
-    listen(clientPorts.get(self), channel -> new ClientConnection(channel, state, followers, turn));
+    listen(peerPorts.get(self), _ -> new LeaderConnection(state)).config().setAutoRead(true);
+    List<FollowerConnection> replicas = connectToOthers(self, peerPorts, false);
+    List<FollowerConnection> peers = new ArrayList<>(replicas);
+    List<FollowerConnection> nodes = new ArrayList<>();
+    var followers = new Followers(replicas, new Turn(loop.next(), peers));
+    var transactions = new Transactions(state, self, nodes, followers);
+    Channel clients =
+        listen(
+            clientPorts.get(self),
+            channel -> new ClientConnection(channel, state, followers, transactions));
+    nodes.addAll(connectToOthers(self, clientPorts, true));
+    peers.addAll(nodes);
+    clients.config().setAutoRead(true);
     flusher.run();
   }
 
-  private void listen(int port, Function<Channel, ChannelHandler> handler)
+  /// The listener accepts no connection until it is set to read.
+  private Channel listen(int port, Function<Channel, ChannelHandler> handler)
       throws InterruptedException {
-    new ServerBootstrap()
+    return new ServerBootstrap()
         .group(loop)
         .channel(EpollServerSocketChannel.class)
+        .option(ChannelOption.AUTO_READ, false)
         .childOption(
             ChannelOption.RECVBUF_ALLOCATOR,
             new AdaptiveRecvByteBufAllocator(64 << 10, 64 << 10, MAX_READ_BYTES))
@@ -113,10 +119,22 @@ public final class FloorNode {
                 serverTls,
                 channel -> channel.pipeline().addLast(new FrameSplitter(), handler.apply(channel))))
         .bind(HOST, port)
-        .sync();
+        .sync()
+        .channel();
   }
 
-  private FollowerConnection connect(int port) throws InterruptedException {
+  private List<FollowerConnection> connectToOthers(int self, List<Integer> ports, boolean isClient)
+      throws InterruptedException {
+    List<FollowerConnection> connections = new ArrayList<>();
+    for (int i = 0; i < ports.size(); i++) {
+      if (i != self) {
+        connections.add(connect(ports.get(i), isClient));
+      }
+    }
+    return connections;
+  }
+
+  private FollowerConnection connect(int port, boolean isClient) throws InterruptedException {
     Bootstrap bootstrap =
         new Bootstrap()
             .group(loop)
@@ -124,7 +142,12 @@ public final class FloorNode {
             .handler(
                 initializer(
                     clientTls,
-                    channel -> channel.pipeline().addLast(new FollowerConnection(channel))));
+                    channel -> {
+                      if (isClient) {
+                        channel.pipeline().addLast(new FrameSplitter());
+                      }
+                      channel.pipeline().addLast(new FollowerConnection(channel, isClient));
+                    }));
     while (true) {
       ChannelFuture attempt = bootstrap.connect(HOST, port).await();
       if (attempt.isSuccess()) {

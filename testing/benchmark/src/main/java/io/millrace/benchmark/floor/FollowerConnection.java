@@ -6,12 +6,15 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.util.ArrayDeque;
 
-/// The leader's end of a connection: forwards requests, and receives one byte for each.
+/// The leader's end of a connection: forwards requests, and receives one byte for each. Behind a
+/// [FrameSplitter] it is a client of the other node, and receives a response for each.
 final class FollowerConnection extends SimpleChannelInboundHandler<ByteBuf> {
   private final Channel channel;
+  private final boolean isClient;
   private final ArrayDeque<Runnable> unacknowledged = new ArrayDeque<>();
 
-  FollowerConnection(Channel channel) {
+  FollowerConnection(Channel channel, boolean isClient) {
+    this.isClient = isClient;
     this.channel = channel;
   }
 
@@ -26,7 +29,7 @@ final class FollowerConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf acknowledgements) {
-    for (int i = 0; i < acknowledgements.readableBytes(); i++) {
+    for (int left = isClient ? 1 : acknowledgements.readableBytes(); left > 0; left--) {
       unacknowledged.remove().run();
     }
   }

@@ -18,7 +18,7 @@ final class LeaderConnection extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) throws IOException {
     if (Request.api(frame) == ApiKeys.PRODUCE) {
-      Appends.asFollower(frame, state);
+      Appends.apply(frame, state);
     } else {
       state.apply(Request.decode(frame).body());
     }

@@ -23,20 +23,32 @@ import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicRe
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.utils.Utils;
 
-/// The topics of a node, and the response to every request except Produce and Fetch.
+/// The topics and groups of a node, and the response to every request except Produce and Fetch.
 final class NodeState {
+  private static final String HOST = "127.0.0.1";
   private static final Set<ApiKeys> APIS =
       EnumSet.of(
           ApiKeys.API_VERSIONS,
@@ -45,23 +57,58 @@ final class NodeState {
           ApiKeys.DELETE_TOPICS,
           ApiKeys.INIT_PRODUCER_ID,
           ApiKeys.LIST_OFFSETS,
+          ApiKeys.FIND_COORDINATOR,
+          ApiKeys.JOIN_GROUP,
+          ApiKeys.SYNC_GROUP,
+          ApiKeys.HEARTBEAT,
+          ApiKeys.OFFSET_FETCH,
+          ApiKeys.TXN_OFFSET_COMMIT,
+          ApiKeys.END_TXN,
           ApiKeys.PRODUCE,
           ApiKeys.FETCH);
 
   private static final Map<ApiKeys, Short> ONLY_VERSIONS =
-      Map.of(ApiKeys.PRODUCE, (short) 13, ApiKeys.FETCH, (short) 18);
+      Map.of(
+          ApiKeys.PRODUCE,
+          (short) 13,
+          ApiKeys.FETCH,
+          (short) 18,
+          ApiKeys.OFFSET_FETCH,
+          (short) 9,
+          ApiKeys.TXN_OFFSET_COMMIT,
+          (short) 5);
+
+  /// Stands for both `__transaction_state` and `__consumer_offsets`.
+  private static final String COORDINATOR_TOPIC = "__coordinators";
+
+  private static final int COORDINATOR_PARTITIONS = 50;
 
   private final Path directory;
   private final Flusher flusher;
   private final List<Integer> ports;
   private final Map<String, MetadataResponseData.MetadataResponseTopic> topics = new HashMap<>();
   private final Map<Uuid, List<Replica>> replicas = new HashMap<>();
+  private final Map<String, Group> groups = new HashMap<>();
+  private final List<Replica> coordinatorLogs;
 
   /// @param ports of all nodes' client listeners, in the order of their ids
-  NodeState(Path directory, List<Integer> ports, Flusher flusher) {
+  NodeState(Path directory, List<Integer> ports, Flusher flusher) throws IOException {
     this.flusher = flusher;
     this.directory = directory;
     this.ports = ports;
+    create(
+        new CreatableTopic().setName(COORDINATOR_TOPIC).setNumPartitions(COORDINATOR_PARTITIONS));
+    topics.remove(COORDINATOR_TOPIC);
+    coordinatorLogs = Objects.requireNonNull(replicas.get(id(COORDINATOR_TOPIC)));
+  }
+
+  /// @param key the hash of a group id or a transactional id, or the producer id of the latter
+  Replica coordinatorLog(long key) {
+    return coordinatorLogs.get(Utils.abs((int) key) % COORDINATOR_PARTITIONS);
+  }
+
+  private Group group(String id) {
+    return groups.computeIfAbsent(id, _ -> new Group());
   }
 
   Replica replica(Uuid topic, int partition) {
@@ -72,7 +119,22 @@ final class NodeState {
     return switch (request) {
       case ApiVersionsRequestData _ -> versions();
       case MetadataRequestData _ -> metadata();
-      case InitProducerIdRequestData _ -> new InitProducerIdResponseData().setProducerId(0);
+      case InitProducerIdRequestData init ->
+          new InitProducerIdResponseData()
+              .setProducerId(Utils.abs(Objects.hashCode(init.transactionalId())));
+      case EndTxnRequestData end ->
+          new EndTxnResponseData()
+              .setProducerId(end.producerId())
+              .setProducerEpoch((short) ((end.producerEpoch() + 1) & Short.MAX_VALUE));
+      case FindCoordinatorRequestData find -> coordinator(find.coordinatorKeys().getFirst());
+      case JoinGroupRequestData join -> group(join.groupId()).join(join);
+      case SyncGroupRequestData sync -> group(sync.groupId()).sync(sync, this::partitionCount);
+      case HeartbeatRequestData _ -> new HeartbeatResponseData();
+      case TxnOffsetCommitRequestData commit -> group(commit.groupId()).commit(commit);
+      case OffsetFetchRequestData fetch -> {
+        String id = fetch.groups().getFirst().groupId();
+        yield group(id).offsets(id);
+      }
       case CreateTopicsRequestData create -> create(create.topics().iterator().next());
       case DeleteTopicsRequestData delete -> delete(delete.topics().getFirst());
       case ListOffsetsRequestData list -> offsets(list.topics().getFirst());
@@ -80,8 +142,30 @@ final class NodeState {
     };
   }
 
+  private int partitionCount(String topic) {
+    return replicas.getOrDefault(id(topic), List.of()).size();
+  }
+
+  private ApiMessage coordinator(String key) {
+    int node = coordinatorLog(key.hashCode()).leader();
+    var found =
+        new FindCoordinatorResponseData.Coordinator()
+            .setKey(key)
+            .setNodeId(node + 1)
+            .setHost(HOST)
+            .setPort(ports.get(node));
+    return new FindCoordinatorResponseData().setCoordinators(List.of(found));
+  }
+
   private static ApiMessage versions() {
-    var response = new ApiVersionsResponseData();
+    var response = new ApiVersionsResponseData().setFinalizedFeaturesEpoch(0);
+    response
+        .finalizedFeatures()
+        .add(
+            new ApiVersionsResponseData.FinalizedFeatureKey()
+                .setName("transaction.version")
+                .setMinVersionLevel((short) 2)
+                .setMaxVersionLevel((short) 2));
     for (ApiKeys api : APIS) {
       short max = ONLY_VERSIONS.getOrDefault(api, api.latestVersion(false));
       response
@@ -100,11 +184,7 @@ final class NodeState {
     for (int i = 0; i < ports.size(); i++) {
       response
           .brokers()
-          .add(
-              new MetadataResponseBroker()
-                  .setNodeId(i + 1)
-                  .setHost("127.0.0.1")
-                  .setPort(ports.get(i)));
+          .add(new MetadataResponseBroker().setNodeId(i + 1).setHost(HOST).setPort(ports.get(i)));
     }
     topics.values().forEach(topic -> response.topics().add(topic.duplicate()));
     return response;
@@ -134,7 +214,7 @@ final class NodeState {
                     .setReplicaNodes(nodes)
                     .setIsrNodes(nodes));
         Path file = Files.createTempFile(directory, null, null);
-        created.add(new Replica(id, index, file));
+        created.add(new Replica(id, index, nodes.getFirst() - 1, file));
         flusher.add(created.getLast(), file);
       }
       topics.put(wanted.name(), topic);

@@ -1,5 +1,6 @@
 package io.millrace.benchmark.floor;
 
+import io.millrace.log.format.BatchHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.DefaultFileRegion;
 import io.netty.channel.FileRegion;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
@@ -21,6 +23,7 @@ final class Replica {
 
   private final Uuid topicId;
   private final int index;
+  private final int leader;
   private final FileChannel file;
   private final List<FetchSession.Subscription> subscriptions = new ArrayList<>();
 
@@ -29,10 +32,17 @@ final class Replica {
   private long[] positions = new long[16];
   private long[] recentPositions = new long[16];
   private int appended;
+  private int replicated;
   private int committed;
   private volatile long size;
 
-  Replica(Uuid topicId, int index, Path path) throws IOException {
+  /// The batches that become readable only with their marker. One producer writes them all.
+  private final BitSet transactional = new BitSet();
+
+  private int producerEpoch = -1;
+
+  Replica(Uuid topicId, int index, int leader, Path path) throws IOException {
+    this.leader = leader;
     this.topicId = topicId;
     this.index = index;
     file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -44,6 +54,18 @@ final class Replica {
 
   int index() {
     return index;
+  }
+
+  /// The index of a node.
+  int leader() {
+    return leader;
+  }
+
+  /// Returns whether the transaction with this producer epoch is new here.
+  boolean join(short epoch) {
+    boolean isNew = epoch != producerEpoch;
+    producerEpoch = epoch;
+    return isNew;
   }
 
   void subscribe(FetchSession.Subscription subscription) {
@@ -64,6 +86,9 @@ final class Replica {
     offsets[appended + 1] =
         offsets[appended] + bytes.getInt(DefaultRecordBatch.RECORDS_COUNT_OFFSET);
     positions[appended + 1] = positions[appended] + bytes.limit();
+    if (BatchHeader.isTransactional(bytes, 0) && !BatchHeader.isControl(bytes, 0)) {
+      transactional.set(appended);
+    }
     bytes.putLong(0, offsets[appended]);
     recentPositions[appended] = subscriptions.isEmpty() ? RecentBytes.ABSENT : RECENT.add(bytes);
     while (bytes.hasRemaining()) {
@@ -80,8 +105,10 @@ final class Replica {
 
   /// Batches are committed in the order of their appends.
   void commitNextBatch() {
-    committed++;
-    subscriptions.forEach(FetchSession.Subscription::onCommit);
+    if (!transactional.get(replicated++)) {
+      committed = replicated;
+      subscriptions.forEach(FetchSession.Subscription::onCommit);
+    }
   }
 
   long highWatermark() {

@@ -3,6 +3,7 @@ package io.millrace.benchmark.floor;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /// A response of a flexible version, while it is written.
 record Response(ByteBuf bytes) {
@@ -15,6 +16,13 @@ record Response(ByteBuf bytes) {
     putNoTags();
   }
 
+  /// Starts a request to another node instead.
+  static Response request(ApiKeys api) {
+    ByteBuf bytes = ByteBufAllocator.DEFAULT.directBuffer(INITIAL_BYTES);
+    bytes.writeInt(0).writeShort(api.id).writeShort(0).writeInt(0); // size, version, correlation id
+    return new Response(bytes.writeShort(-1).writeByte(0)); // no client id, no tags
+  }
+
   /// @param length of an array, a string or a byte field; -1 for null
   Response putLength(int length) {
     int rest = length + 1;
@@ -25,8 +33,12 @@ record Response(ByteBuf bytes) {
     return this;
   }
 
-  void putTopic(Uuid id, int partitions) {
+  void putId(Uuid id) {
     bytes.writeLong(id.getMostSignificantBits()).writeLong(id.getLeastSignificantBits());
+  }
+
+  void putTopic(Uuid id, int partitions) {
+    putId(id);
     putLength(partitions);
   }
 

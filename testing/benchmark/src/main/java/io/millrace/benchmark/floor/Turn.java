@@ -12,15 +12,15 @@ final class Turn {
   private static final int EXPIRY_INTERVAL_MS = 100;
 
   private final ScheduledExecutorService loop;
-  private final List<FollowerConnection> followers;
+  private final List<FollowerConnection> peers;
   private final List<ClientConnection> clients = new ArrayList<>();
   private final ArrayDeque<ClientConnection> awake = new ArrayDeque<>();
   private final Runnable flush = this::flush;
   private boolean isFlushRequested;
 
-  Turn(ScheduledExecutorService loop, List<FollowerConnection> followers) {
+  Turn(ScheduledExecutorService loop, List<FollowerConnection> peers) {
     this.loop = loop;
-    this.followers = followers;
+    this.peers = peers;
     var _ =
         loop.scheduleWithFixedDelay(
             this::expireFetches, EXPIRY_INTERVAL_MS, EXPIRY_INTERVAL_MS, TimeUnit.MILLISECONDS);
@@ -51,7 +51,7 @@ final class Turn {
 
   private void flush() {
     isFlushRequested = false;
-    followers.forEach(FollowerConnection::flush);
+    peers.forEach(FollowerConnection::flush);
     while (awake.poll() instanceof ClientConnection client) {
       client.isAwake = false;
       client.respond();

@@ -24,4 +24,16 @@ class FleetLoadTest {
       assertThat(fleet.check()).endsWith(" 0 lost, 0 duplicated, 0 reordered, 0 corrupt");
     }
   }
+
+  @Test
+  void everyOrderOfTheCheckoutGetsOneInvoiceFromTheFloor(@TempDir Path directory)
+      throws IOException {
+    try (BrokerUnderTest floor = FloorBroker.prepare(directory);
+        var trial = new Trial("test", floor, Scale.QUICK, false)) {
+      Trial run = trial.start(Nodes.THREE);
+      var checkout = new CheckoutLoad(run, LoadShape.checkout(3, 6, 250, 20), 500);
+      assertThat(checkout.measure(run).value(Metric.REQUESTS_PER_SECOND)).isPositive();
+      assertThat(checkout.account()).endsWith(" 0 lost, 0 duplicated, 0 reordered, 0 corrupt");
+    }
+  }
 }

@@ -1,0 +1,24 @@
+package io.millrace.benchmark.floor;
+
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+
+/// Replicates the requests that this node has applied as a leader.
+record Followers(List<FollowerConnection> connections, Turn turn) {
+
+  /// @param then runs when all nodes have applied the request, and its batches are committed
+  void replicate(ByteBuf frame, List<Replica> appended, Runnable then) {
+    var commit =
+        new Countdown(
+            connections.size() + 1,
+            () -> {
+              appended.forEach(Replica::commitNextBatch);
+              then.run();
+            });
+    commit.run();
+    for (FollowerConnection follower : connections) {
+      follower.forward(frame, commit);
+    }
+    turn.requestFlush();
+  }
+}
