@@ -8,8 +8,8 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.TestCluster;
-import io.millrace.acceptance.rolling.Software;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -114,9 +114,8 @@ public final class ProxiedCluster implements AutoCloseable {
     for (Plane plane : Plane.values()) {
       network.accept(id, plane);
     }
-    Program program = software.node(node(id).writeProperties());
-    node(id)
-        .start(program.with("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + network.hostsFile(id)));
+    String hosts = "-Djdk.net.hosts.file=" + network.hostsFile(id);
+    node(id).wrappedBy(it -> it.with("JAVA_TOOL_OPTIONS", hosts)).start(software);
   }
 
   /// Waits until a broker responds to requests, or a controller accepts connections.
@@ -173,7 +172,7 @@ public final class ProxiedCluster implements AutoCloseable {
   public void kill(int id) {
     refuse(id);
     earlierOutput.put(id, output(id));
-    node(id).close();
+    node(id).kill();
   }
 
   private void refuse(int id) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.DumpLog;
 import io.millrace.acceptance.harness.Exclusive;
-import io.millrace.acceptance.rolling.Software;
+import io.millrace.acceptance.harness.Software;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ class SlowLinkTest {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
 
   private final ProxiedCluster cluster =
-      new ProxiedCluster(new Topology(3, 1, true, false), Software.CURRENT);
+      new ProxiedCluster(new Topology(3, 1, true, false), Software.MILLRACE);
   private final Map<Integer, Admin> admins = new LinkedHashMap<>();
 
   @AfterEach

@@ -3,10 +3,13 @@ package io.millrace.acceptance.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Exclusive;
+import io.millrace.acceptance.harness.NodeProcess;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.Suite;
-import io.millrace.acceptance.rolling.Software;
+import io.millrace.acceptance.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,18 +23,46 @@ import org.junit.jupiter.api.TestInstance;
 class RequestDifferentialTest {
   private static final int STEPS = 400;
 
+  /// Retention, producer expiration and compaction are off, because the clusters would run them at
+  /// different steps. [Compaction] turns the latter on. The other settings shorten waits.
+  private static final String COMMON =
+      """
+      log.retention.ms=-1
+      producer.id.expiration.check.interval.ms=2000000000
+      log.retention.check.interval.ms=2000000000
+      log.initial.task.delay.ms=2000000000
+      log.cleaner.min.cleanable.ratio=1
+      log.cleaner.backoff.ms=50
+      log.cleaner.dedupe.buffer.size=2000000
+      controller.quorum.append.linger.ms=0
+      replica.fetch.wait.max.ms=50
+      replica.fetch.backoff.ms=20
+      offsets.topic.num.partitions=2
+      offsets.topic.replication.factor=1
+      transaction.state.log.num.partitions=2
+      transaction.state.log.replication.factor=1
+      transaction.state.log.min.isr=1
+      """;
+
+  /// On a busy machine, a fenced broker or a slow disk must not change leaders in one cluster only.
+  private static final String PATIENT =
+      """
+      broker.session.timeout.ms=120000
+      broker.heartbeat.interval.ms=500
+      auto.leader.rebalance.enable=false
+      """;
+
   @AutoClose private Cluster kafka;
   @AutoClose private Cluster judged;
-  @AutoClose private Nodes kafkaNodes;
-  @AutoClose private Nodes judgedNodes;
+  @AutoClose private TestCluster kafkaNodes;
+  @AutoClose private TestCluster judgedNodes;
 
   @BeforeAll
   void startClusters() throws IOException {
-    Software reference = Software.kafka(Suite.classPath());
-    kafkaNodes = new Nodes(reference);
-    judgedNodes = new Nodes(Suite.judged() == Suite.Judged.KAFKA ? reference : Software.CURRENT);
-    kafka = new Cluster(kafkaNodes.addresses());
-    judged = new Cluster(judgedNodes.addresses());
+    kafkaNodes = start(Software.KAFKA);
+    judgedNodes = start(Suite.judged() == Suite.Judged.KAFKA ? Software.KAFKA : Software.MILLRACE);
+    kafka = new Cluster(addresses(kafkaNodes));
+    judged = new Cluster(addresses(judgedNodes));
   }
 
   @Test
@@ -58,5 +89,16 @@ class RequestDifferentialTest {
     for (KnownDifference difference : KnownDifference.values()) {
       assertThat(page).as("docs/differences.md").contains("\n| " + difference.row + " |");
     }
+  }
+
+  /// Two brokers, of which the first is also the controller. It does not wait for them.
+  private static TestCluster start(Software software) {
+    var cluster = TestCluster.combined(1, "PLAINTEXT", "CONTROLLER");
+    cluster.add(2).with("process.roles", "broker").listeners("PLAINTEXT");
+    return cluster.staticQuorum("CONTROLLER").with(COMMON + PATIENT).start(software);
+  }
+
+  private static List<String> addresses(TestCluster cluster) {
+    return cluster.nodes().stream().map(NodeProcess::bootstrap).toList();
   }
 }

@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.SmallDisk;
 import java.util.List;
@@ -27,8 +26,8 @@ class CodecTest {
   @Test
   void allCodecsWorkWhereTemporaryFilesCannotBeExecuted() {
     try (SmallDisk disk = SmallDisk.withoutExecution();
-        NodeInPlace node = new NodeInPlace(1).on(disk).withJvmOptions(temporaryFilesOn(disk))) {
-      node.start(Software.MILLRACE);
+        NodeProcess node = NodeProcess.single(1).on(disk).jvmOptions(temporaryFilesOn(disk))) {
+      node.serve();
       Clients clients = node.clients();
       String compacted = clients.topic("compacted", 1, COMPACTED);
       for (String codec : CODECS) {
@@ -48,14 +47,14 @@ class CodecTest {
   @Test
   void aMissingLibraryCostsOnlyWhatNeedsIt() {
     try (SmallDisk disk = SmallDisk.withoutExecution();
-        NodeInPlace node =
-            new NodeInPlace(1)
+        NodeProcess node =
+            NodeProcess.single(1)
                 .on(disk)
-                .withJvmOptions(
+                .jvmOptions(
                     temporaryFilesOn(disk)
                         + " -DZstdNativePath=/missing/libzstd-jni.so"
                         + " -Dorg.xerial.snappy.lib.path=/missing")) {
-      node.start(Software.MILLRACE);
+      node.serve();
       Await.untilTrue(
           "the start names both",
           () ->

@@ -7,8 +7,7 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.CheckedLoad;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Millrace;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.SmallDisk;
@@ -37,8 +36,8 @@ class FullDiskTest {
   @Test
   void writersWaitAndReadersReadWhileItLasts() throws IOException {
     try (SmallDisk disk = SmallDisk.ofMebibytes(48);
-        NodeInPlace node = new NodeInPlace(1).on(disk)) {
-      node.start(Software.MILLRACE);
+        NodeProcess node = NodeProcess.single(1).on(disk)) {
+      node.serve();
       Clients clients = node.clients();
       String topic = clients.topic("kept", PARTITIONS);
       String other = clients.topic("in-the-way", 1, Map.of("segment.bytes", "4194304"));
@@ -55,7 +54,7 @@ class FullDiskTest {
         long before = records.acknowledgedCount();
         Await.untilTrue("records flow again", () -> records.acknowledgedCount() > before + 300);
         node.kill();
-        node.start(Software.MILLRACE);
+        node.serve();
         records.finish();
         records.checkAllOnceAndInOrder();
       }
@@ -66,10 +65,10 @@ class FullDiskTest {
   @Test
   void aKilledNodeStartsFromItsReserveWhenNoByteIsFree() {
     try (SmallDisk disk = SmallDisk.ofMebibytes(48);
-        NodeInPlace node = new NodeInPlace(1).on(disk)) {
+        NodeProcess node = NodeProcess.single(1).on(disk)) {
       String ballast = disk.directory().resolve("ballast").toString();
       String reserve = disk.directory().resolve("data/.millrace_reserve").toString();
-      node.start(Software.MILLRACE);
+      node.serve();
       String topic = node.clients().topic("kept", 1);
       try (Producer<String, String> producer = node.clients().producer("acks", "all")) {
         get(producer.send(new ProducerRecord<>(topic, "kept")));
@@ -80,9 +79,9 @@ class FullDiskTest {
       node.kill();
       run(disk, "dd", "if=/dev/zero", "bs=1k", "of=" + ballast);
 
-      node.begin(Software.MILLRACE);
+      node.start();
       Await.untilTrue("the node names the full disk", () -> node.output().contains("is full"));
-      node.awaitAnswer();
+      node.awaitBrokers(1);
       assertThat(node.clients().readAll(topic)).hasSize(1);
       get(node.clients().admin().deleteTopics(List.of(topic)).all());
       run(disk, "rm", ballast);
@@ -90,7 +89,7 @@ class FullDiskTest {
       node.kill();
       run(disk, "rm", "-f", reserve);
       run(disk, "dd", "if=/dev/zero", "bs=1k", "of=" + ballast);
-      String errors = node.startInVain(Software.MILLRACE).err();
+      String errors = node.startInVain().err();
       assertThat(errors).contains("no space left on the device", "Free some megabytes there");
       assertThat(errors).as("one line, no stack trace").doesNotContain("\tat ");
     }

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -19,11 +18,11 @@ class LargeRecordsTest {
 
   @Test
   void aRecordIsStoredOrTheStartAndTheProducerAreToldWhyNot() {
-    try (NodeInPlace node =
-        new NodeInPlace(1)
+    try (NodeProcess node =
+        NodeProcess.single(1)
             .with("message.max.bytes", "" + LIMIT)
-            .withJvmOptions("-Xmx128m -XX:MaxDirectMemorySize=64m")
-            .start(Software.MILLRACE)) {
+            .jvmOptions("-Xmx128m -XX:MaxDirectMemorySize=64m")
+            .serve()) {
       assertThat(node.output()).contains("message.max.bytes allows " + LIMIT + " bytes, but");
       Clients clients = node.clients();
       String topic = clients.topic("large", 1);

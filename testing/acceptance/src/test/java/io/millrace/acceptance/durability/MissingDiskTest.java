@@ -3,8 +3,7 @@ package io.millrace.acceptance.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Millrace;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
@@ -22,9 +21,9 @@ class MissingDiskTest {
 
   @Test
   void aPartitionWaitsForItsDiskUntilTheOperatorGivesItUp() throws IOException {
-    try (NodeInPlace node =
-        new NodeInPlace(2).startedWith("--cluster-id", Uuid.randomUuid().toString())) {
-      node.start(Software.MILLRACE);
+    try (NodeProcess node =
+        NodeProcess.single(2).startedWith("--cluster-id", Uuid.randomUuid().toString())) {
+      node.serve();
       String topic = node.clients().topic("orders", 2, Map.of("flush.messages", "1"));
       produceTenToEachPartition(node, topic);
       Path disk = node.logDirs().getLast();
@@ -33,7 +32,7 @@ class MissingDiskTest {
       node.kill();
 
       Files.move(disk, unmounted);
-      node.start(Software.MILLRACE);
+      node.serve();
       Program.Ended health = Millrace.command("health", "-b", node.bootstrap()).run();
       assertThat(health.exitCode()).isEqualTo(1);
       assertThat(health.out()).contains(disk + " on broker 1: " + topic + "-" + partition);
@@ -43,13 +42,13 @@ class MissingDiskTest {
 
       Suite.delete(disk);
       Files.move(unmounted, disk);
-      node.start(Software.MILLRACE);
+      node.serve();
       assertThat(node.clients().readAll(topic)).hasSize(20);
       assertThat(node.clients().readAll(later)).as("avoided the bare mount point").hasSize(20);
       node.stop();
 
       Suite.delete(disk);
-      node.start(Software.MILLRACE);
+      node.serve();
       Millrace.command("partition", "elect", "--unclean", topic, "-b", node.bootstrap())
           .run()
           .expectSuccess();
@@ -59,7 +58,7 @@ class MissingDiskTest {
     }
   }
 
-  private static void produceTenToEachPartition(NodeInPlace node, String topic) {
+  private static void produceTenToEachPartition(NodeProcess node, String topic) {
     node.clients().produceSingly(20, i -> new ProducerRecord<>(topic, i % 2, null, "record " + i));
   }
 }

@@ -1,11 +1,11 @@
 package io.millrace.acceptance.durability;
 
-import static io.millrace.acceptance.harness.NodeInPlace.Software.KAFKA;
-import static io.millrace.acceptance.harness.NodeInPlace.Software.MILLRACE;
+import static io.millrace.acceptance.harness.Software.KAFKA;
+import static io.millrace.acceptance.harness.Software.MILLRACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.NodeInPlace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
@@ -26,16 +26,16 @@ import org.junit.jupiter.api.Test;
 /// Restored, replaced and copied disks.
 @OnlyMillrace
 class NodeIdentityTest {
-  private final List<NodeInPlace> nodes = new ArrayList<>();
+  private final List<NodeProcess> nodes = new ArrayList<>();
 
   @AfterEach
   void close() {
-    nodes.forEach(NodeInPlace::close);
+    nodes.forEach(NodeProcess::close);
   }
 
   @Test
   void aNewProducerLosesNothingAfterTheMetadataIsRestored() throws IOException {
-    NodeInPlace node = node(1).start(MILLRACE);
+    NodeProcess node = node(1).serve(MILLRACE);
     String topic = node.clients().topic("orders", 1);
     Path backup = metadata(node).resolveSibling("backup");
     copy(metadata(node), backup);
@@ -44,7 +44,7 @@ class NodeIdentityTest {
 
     Suite.delete(metadata(node));
     copy(backup, metadata(node));
-    node.start(MILLRACE);
+    node.serve(MILLRACE);
     produce(node, topic);
 
     assertThat(node.clients().readAll(topic)).hasSize(400);
@@ -52,7 +52,7 @@ class NodeIdentityTest {
 
   @Test
   void aTopicThatTheBackupLacksIsRecoveredAsTheManualSays() throws IOException {
-    NodeInPlace node = node(1).start(MILLRACE);
+    NodeProcess node = node(1).serve(MILLRACE);
     Path backup = metadata(node).resolveSibling("backup");
     copy(metadata(node), backup);
     var topics = List.of(new NewTopic("later", 1, (short) 1));
@@ -61,7 +61,7 @@ class NodeIdentityTest {
     node.stop();
     Suite.delete(metadata(node));
     copy(backup, metadata(node));
-    node.start(MILLRACE);
+    node.serve(MILLRACE);
 
     Clients.get(node.clients().admin().createTopics(topics).all());
     assertThat(node.clients().readAll("later")).isEmpty();
@@ -72,7 +72,7 @@ class NodeIdentityTest {
     for (Path file : list(list(data, "later-0.*-stray").getFirst(), "0*")) {
       Files.copy(file, folder.resolve(file.getFileName()));
     }
-    node.start(MILLRACE);
+    node.serve(MILLRACE);
     produce(node, "later");
 
     assertThat(node.clients().readAll("later")).hasSize(400);
@@ -80,15 +80,15 @@ class NodeIdentityTest {
 
   @Test
   void staticVotersSurviveACopyANewDiskAndANewFormation() throws IOException {
-    List<NodeInPlace> all = List.of(node(1), node(2), node(3));
-    String voters = "1@%s,2@%s,3@%s".formatted(all.stream().map(NodeInPlace::controller).toArray());
+    List<NodeProcess> all = List.of(node(1), node(2), node(3));
+    String voters = "1@%s,2@%s,3@%s".formatted(all.stream().map(NodeProcess::controller).toArray());
     all.forEach(node -> node.with("controller.quorum.voters", voters));
     start(all);
-    NodeInPlace survivor = all.getLast();
+    NodeProcess survivor = all.getLast();
     survivor.clients().create(new NewTopic("orders", Map.of(0, List.of(3))));
     produce(survivor, "orders");
 
-    NodeInPlace copy = node(3).with("controller.quorum.voters", voters);
+    NodeProcess copy = node(3).with("controller.quorum.voters", voters);
     copy(metadata(survivor), metadata(copy));
     copy(survivor.logDirs().getFirst(), copy.logDirs().getFirst());
     expectRefusal(copy, "already running at " + survivor.bootstrap());
@@ -96,10 +96,10 @@ class NodeIdentityTest {
 
     survivor.stop();
     Suite.delete(metadata(survivor));
-    survivor.startedWith("--cluster-id", "reused", "--no-initial-controllers").begin(MILLRACE);
-    survivor.awaitAnswer(3).stop();
+    survivor.startedWith("--cluster-id", "reused", "--no-initial-controllers").start(MILLRACE);
+    survivor.awaitBrokers(3).stop();
 
-    List<NodeInPlace> others = all.subList(0, 2);
+    List<NodeProcess> others = all.subList(0, 2);
     others.forEach(NodeIdentityTest::loseDisks);
     start(others);
     expectRefusal(survivor, "formed again under the same cluster id");
@@ -112,24 +112,24 @@ class NodeIdentityTest {
 
   @Test
   void anExistingClusterGetsAnIncarnationThatSurvivesARollbackToKafka() throws IOException {
-    NodeInPlace node =
-        new NodeInPlace(1).with("metadata.log.max.record.bytes.between.snapshots", "1");
+    NodeProcess node =
+        NodeProcess.single(1).with("metadata.log.max.record.bytes.between.snapshots", "1");
     nodes.add(node);
-    node.formattedByKafka().start(KAFKA).stop();
-    node.start(MILLRACE).stop();
+    node.formattedByKafka().serve(KAFKA).stop();
+    node.serve(MILLRACE).stop();
     Path marker = node.logDirs().getFirst().resolve(".millrace_cluster");
     String incarnation = Files.readString(marker).split(" ", -1)[0];
     assertThat(Uuid.fromString(incarnation)).isNotEqualTo(Uuid.ZERO_UUID);
 
-    node.start(KAFKA).stop();
+    node.serve(KAFKA).stop();
     Files.delete(marker);
-    node.start(MILLRACE).stop();
+    node.serve(MILLRACE).stop();
 
     assertThat(marker).content().startsWith(incarnation);
   }
 
-  private NodeInPlace node(int id) {
-    NodeInPlace node = new NodeInPlace(1).startedWith("--cluster-id", "reused");
+  private NodeProcess node(int id) {
+    NodeProcess node = NodeProcess.single(1).startedWith("--cluster-id", "reused");
     nodes.add(node);
     return node.with("node.id", "" + id).with("metadata.log.dir", metadata(node).toString());
   }
@@ -142,28 +142,28 @@ class NodeIdentityTest {
     return found;
   }
 
-  private static Path metadata(NodeInPlace node) {
+  private static Path metadata(NodeProcess node) {
     return node.logDirs().getFirst().resolveSibling("metadata");
   }
 
-  private static void start(List<NodeInPlace> cluster) {
-    cluster.forEach(node -> node.begin(MILLRACE));
-    cluster.forEach(node -> node.awaitAnswer(cluster.size()));
+  private static void start(List<NodeProcess> cluster) {
+    cluster.forEach(node -> node.start(MILLRACE));
+    cluster.forEach(node -> node.awaitBrokers(cluster.size()));
   }
 
-  private static void loseDisks(NodeInPlace node) {
+  private static void loseDisks(NodeProcess node) {
     node.kill();
     Suite.delete(metadata(node));
     node.logDirs().forEach(Suite::delete);
   }
 
-  private static void expectRefusal(NodeInPlace node, String message) {
-    Program.Ended ended = node.startInVain(MILLRACE);
+  private static void expectRefusal(NodeProcess node, String message) {
+    Program.Ended ended = node.startInVain();
     assertThat(ended.exitCode()).isNotZero();
     assertThat(ended.out() + ended.err()).contains(message);
   }
 
-  private static void produce(NodeInPlace node, String topic) {
+  private static void produce(NodeProcess node, String topic) {
     node.clients().produce(200, i -> new ProducerRecord<>(topic, "record " + i));
   }
 

@@ -3,8 +3,7 @@ package io.millrace.acceptance.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,13 +19,15 @@ import org.junit.jupiter.api.Test;
 class OpenFilesTest {
 
   private static final int FILES = 500;
+  private static final List<String> LIMITED =
+      List.of("sh", "-c", "ulimit -n " + FILES + " && exec \"$0\" \"$@\"");
   private static final int PARTITIONS = FILES + 20;
   private static final int RECORDS = PARTITIONS;
 
   @Test
   void hostsMorePartitionsThanItMayOpenFiles() throws IOException {
-    try (NodeInPlace node = new NodeInPlace(1).mayOpen(FILES)) {
-      node.start(Software.MILLRACE);
+    try (NodeProcess node = NodeProcess.single(1).wrappedBy(it -> it.behind(LIMITED))) {
+      node.serve();
       Clients clients = node.clients();
       String kept = clients.topic("kept", PARTITIONS);
       write(clients, kept);
@@ -35,7 +36,7 @@ class OpenFilesTest {
       assertThat(clients.readAll(kept)).hasSize(2 * RECORDS);
 
       node.kill();
-      node.start(Software.MILLRACE);
+      node.serve();
       write(clients, kept);
       assertThat(clients.readAll(kept)).hasSize(3 * RECORDS);
       node.stop();
@@ -47,7 +48,7 @@ class OpenFilesTest {
   }
 
   /// Does something after more connections have come and gone than the process may have.
-  private static void crowd(NodeInPlace node, Runnable then) throws IOException {
+  private static void crowd(NodeProcess node, Runnable then) throws IOException {
     int port = Integer.parseInt(node.bootstrap().substring(node.bootstrap().indexOf(':') + 1));
     List<Socket> crowd = new ArrayList<>();
     try {

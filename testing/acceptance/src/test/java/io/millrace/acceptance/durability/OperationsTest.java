@@ -65,7 +65,7 @@ class OperationsTest {
   void aFourthBrokerTakesItsShareAndLeaves() throws IOException {
     String topic = topic("shared", 3, 3);
     try (CheckedLoad records = new CheckedLoad(clients, topic, 3, PAUSE);
-        NodeProcess fourth = FourthBroker.start(CLUSTER, clients)) {
+        NodeProcess fourth = CLUSTER.addBroker(4)) {
       Await.until("broker 4 is there", () -> broker(4), broker -> !broker.isMissingNode());
       assertThat(CLUSTER.millrace("partition", "balance", "--full-percent", "100"))
           .contains("holds more replicas than broker 4")

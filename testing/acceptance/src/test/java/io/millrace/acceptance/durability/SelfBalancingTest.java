@@ -52,7 +52,7 @@ class SelfBalancingTest {
           new CheckedLoad(clients, topic, PARTITIONS, Duration.ofMillis(5))) {
         Await.until(
             "three brokers hold alike", SelfBalancingTest::brokers, found -> areAlike(found, 3));
-        try (var _ = FourthBroker.start(CLUSTER, clients)) {
+        try (var _ = CLUSTER.addBroker(4)) {
           Await.until(
               "four brokers hold alike", SelfBalancingTest::brokers, found -> areAlike(found, 4));
           records.finish();

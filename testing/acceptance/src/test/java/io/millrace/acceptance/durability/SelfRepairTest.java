@@ -40,7 +40,7 @@ class SelfRepairTest {
   void writesContinueAndNothingIsLost() {
     String topic = Suite.unique("repaired");
     try (Clients clients = new Clients(CLUSTER.bootstrap());
-        NodeProcess fourth = FourthBroker.start(CLUSTER, clients).awaitReady()) {
+        NodeProcess fourth = CLUSTER.addBroker(4).awaitReady()) {
       Map<Integer, List<Integer>> assignment = new TreeMap<>();
       for (int i = 0; i < PARTITIONS; i++) {
         assignment.put(i, List.of(i % 4 + 1, (i + 1) % 4 + 1, (i + 2) % 4 + 1));
@@ -64,7 +64,7 @@ class SelfRepairTest {
         awaitProblem("broker_away", "broker remove 3");
         CLUSTER.millrace("config", "set", "broker", "default", "balancer.repair.after.ms=900000");
 
-        fourth.running().handle().destroyForcibly();
+        fourth.kill();
         awaitProblem("broker_away", "broker drain 4");
         awaitWrites(records);
 

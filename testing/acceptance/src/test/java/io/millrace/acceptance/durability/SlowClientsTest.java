@@ -6,8 +6,7 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.CheckedLoad;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Exclusive;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -41,11 +40,11 @@ class SlowClientsTest {
   private static final int GROUPS = 2_700;
 
   private final List<Socket> sockets = new ArrayList<>();
-  private final NodeInPlace node = new NodeInPlace(1).withJvmOptions("-XX:MaxDirectMemorySize=48m");
+  private final NodeProcess node = NodeProcess.single(1).jvmOptions("-XX:MaxDirectMemorySize=48m");
 
   @BeforeEach
   void start() {
-    node.start(Software.MILLRACE);
+    node.serve();
   }
 
   @AfterEach

@@ -6,8 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Commands;
-import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.Linking;
 import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -30,7 +31,7 @@ final class CaptureSite implements AutoCloseable {
   };
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  final LinkedNode cluster = new LinkedNode();
+  final NodeProcess cluster = Linking.node();
   private final Path worker = Suite.scratchDirectory("cdc-worker");
 
   /// Its user `cdc` owns the tables that are created after `SET ROLE cdc`.
@@ -78,7 +79,7 @@ final class CaptureSite implements AutoCloseable {
     List<String> words = new ArrayList<>(List.of(command.split(" ")));
     words.add("--dir=" + worker);
     if (!command.matches("(connect|cdc remove) .*")) {
-      words.addAll(List.of("-b", cluster.node.bootstrap()));
+      words.addAll(List.of("-b", cluster.bootstrap()));
     }
     return Commands.run(words);
   }
@@ -138,7 +139,7 @@ final class CaptureSite implements AutoCloseable {
                 "--dir=" + worker,
                 "--listener=127.0.0.1:0",
                 "-b",
-                cluster.node.bootstrap())
+                cluster.bootstrap())
             .start();
     Await.until(
         "the worker is ready",

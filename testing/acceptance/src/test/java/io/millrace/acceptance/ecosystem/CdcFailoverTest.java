@@ -4,7 +4,7 @@ import static io.millrace.acceptance.ecosystem.CaptureSite.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
-import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.Linking;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import java.io.IOException;
 import java.util.List;
@@ -22,30 +22,30 @@ class CdcFailoverTest {
         var eu = new CaptureSite();
         var us = new CaptureSite()) {
       Map<String, DatabaseServer> captures = new TreeMap<>(Map.of("pg", postgres, "my", mariaDb));
-      LinkedNode.startPair(eu.cluster, us.cluster);
+      Linking.startPair(eu.cluster, us.cluster);
       change(captures, "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2), (3)");
       captures.forEach((name, database) -> eu.add(database, name, "--tables t"));
       eu.succeed("cdc verify");
-      us.cluster.execute("create dr --remote peer --topics pg.public.*,my.shop.*");
+      Linking.execute(us.cluster, "create dr --remote peer --topics pg.public.*,my.shop.*");
       for (String topic : List.of("pg.public.t", "my.shop.t")) {
         us.cluster.awaitOutput("topic list", topic);
         Await.untilTrue(topic + " is mirrored", () -> us.records(topic).size() == 3);
       }
 
       // These changes are published, but never mirrored.
-      us.cluster.execute("pause dr");
+      Linking.execute(us.cluster, "pause dr");
       change(captures, "UPDATE t SET id = 4 WHERE id = 1");
       eu.succeed("cdc verify");
       eu.killWorker();
-      eu.cluster.node.kill();
+      eu.cluster.kill();
 
-      us.cluster.execute("failover dr");
+      Linking.execute(us.cluster, "failover dr");
       Await.untilAsserted(
           "the slot is dropped",
           () -> postgres.sql("SELECT pg_drop_replication_slot('millrace_pg')"));
       takeOver(us, captures);
 
-      eu.cluster.start();
+      eu.cluster.serve();
       eu.cluster.awaitOutput("link status dr", "MIRRORING");
       try (var _ = eu.startWorker()) {
         for (String name : captures.keySet()) {
@@ -53,7 +53,7 @@ class CdcFailoverTest {
           us.succeed("cdc remove " + name + " --drop-slot");
         }
         change(captures, "UPDATE t SET id = 5 WHERE id = 2");
-        eu.cluster.execute("reverse dr");
+        Linking.execute(eu.cluster, "reverse dr");
         takeOver(eu, captures);
       }
     }

@@ -23,7 +23,7 @@ class CdcRepairTest {
 
   @BeforeAll
   static void start() throws IOException {
-    SITE.cluster.start();
+    SITE.cluster.serve();
     postgres = CaptureSite.postgres();
     mariaDb = CaptureSite.mariaDb();
   }

@@ -24,7 +24,7 @@ class CdcTypesTest {
 
   @BeforeAll
   static void start() {
-    SITE.cluster.start();
+    SITE.cluster.serve();
   }
 
   @AfterAll

@@ -1,5 +1,7 @@
 package io.millrace.acceptance.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -7,6 +9,8 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -21,7 +25,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class Broker implements BeforeAllCallback, AfterAllCallback, AutoCloseable {
   private final Map<String, String> settings = new LinkedHashMap<>();
   private @Nullable Path directory;
-  private @Nullable Node node;
+  private @Nullable NodeProcess kafka;
+  private Optional<ProcessHandle> process = Optional.empty();
+  private String bootstrap = "";
   private @Nullable Clients clients;
 
   private Broker() {
@@ -48,33 +54,58 @@ public final class Broker implements BeforeAllCallback, AfterAllCallback, AutoCl
   /// Starts it in a fresh directory.
   public Broker open() {
     directory = Suite.scratchDirectory("broker");
-    node =
-        switch (Suite.judged()) {
-          case MILLRACE -> new MillraceNode(directory);
-          case KAFKA -> new KafkaNode(directory);
-        };
+    kafka = Suite.judged() == Suite.Judged.KAFKA ? new NodeProcess(directory).standalone() : null;
     start();
     return this;
   }
 
   /// Starts it again where it was.
   public void start() {
-    node().start(settings);
+    if (kafka == null) {
+      String[] pairs = settings.entrySet().stream().map(Object::toString).toArray(String[]::new);
+      LocalCluster cluster = LocalCluster.ofOne(Objects.requireNonNull(directory), pairs);
+      cluster.start();
+      bootstrap = cluster.bootstrap();
+      process = ProcessHandle.of(cluster.nodes().getFirst().path("pid").asLong());
+      assertThat(bootstrap).as("bootstrap").isNotEmpty();
+      assertThat(process).as("a running process in %s", cluster.nodes()).isPresent();
+    } else {
+      settings.forEach(kafka::with);
+      if (logDirs().isEmpty()) {
+        kafka.formattedByKafka();
+      }
+      bootstrap = kafka.serve(Software.KAFKA).bootstrap();
+      process = Optional.of(kafka.running().handle());
+    }
   }
 
   /// Ends it cleanly.
   public void stop() {
-    node().stop();
+    if (kafka == null) {
+      Commands.run(List.of("cluster", "stop", "--dir", String.valueOf(directory))).expectSuccess();
+    } else {
+      kafka.stop();
+    }
+    awaitExit();
   }
 
   /// Kills it (SIGKILL).
   public void kill() {
-    node().kill();
+    process.ifPresent(ProcessHandle::destroyForcibly);
+    awaitExit();
+  }
+
+  private void awaitExit() {
+    Await.untilTrue("the node's process is gone", () -> !isAlive());
+  }
+
+  private boolean isAlive() {
+    return process.filter(ProcessHandle::isAlive).isPresent();
   }
 
   /// `host:port` for clients; stays over restarts.
   public String bootstrap() {
-    return node().bootstrap();
+    return bootstrap;
   }
 
   /// Clients of this broker; closed with it.
@@ -117,31 +148,18 @@ public final class Broker implements BeforeAllCallback, AfterAllCallback, AutoCl
 
   @Override
   public void close() {
-    if (node == null) {
-      return;
-    }
     try {
       if (clients != null) {
         clients.close();
       }
-      if (node.isAlive()) {
-        node.stop();
+      if (isAlive()) {
+        stop();
         DumpLog.readsEverythingIn(logDirs());
       }
     } finally {
-      if (node.isAlive()) {
-        node.kill();
-      }
+      kill();
       Suite.delete(directory);
-      node = null;
       clients = null;
     }
-  }
-
-  private Node node() {
-    if (node == null) {
-      throw new IllegalStateException("not opened");
-    }
-    return node;
   }
 }

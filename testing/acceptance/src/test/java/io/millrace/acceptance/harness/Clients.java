@@ -52,6 +52,10 @@ public final class Clients implements AutoCloseable {
     this.security = Map.copyOf(security);
   }
 
+  Map<String, Object> security() {
+    return security;
+  }
+
   /// `host:port` that they were given.
   public String bootstrap() {
     return bootstrap;

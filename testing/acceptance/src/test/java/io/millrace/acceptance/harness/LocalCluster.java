@@ -1,5 +1,6 @@
 package io.millrace.acceptance.harness;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -86,6 +87,22 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback {
   /// What `cluster start --json` says of each: its id, ports, pid and directory.
   public List<JsonNode> nodes() {
     return nodes;
+  }
+
+  /// Starts a broker that joins these nodes, and does not wait. The caller closes it.
+  public NodeProcess addBroker(int id) {
+    var controllers =
+        nodes.stream().map(node -> "127.0.0.1:" + node.path("controller_port").asInt());
+    try (Clients clients = new Clients(bootstrap)) {
+      return new NodeProcess(directory)
+          .with("process.roles", "broker")
+          .with("node.id", id)
+          .listeners("PLAINTEXT")
+          .with("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT")
+          .with("controller.quorum.bootstrap.servers", controllers.collect(joining(",")))
+          .with("log.dirs", directory.resolve("disk-" + id))
+          .start("--cluster-id", Clients.get(clients.admin().describeCluster().clusterId()));
+    }
   }
 
   /// Kills a node (SIGKILL).

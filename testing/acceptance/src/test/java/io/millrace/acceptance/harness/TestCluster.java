@@ -7,14 +7,16 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// Builds a cluster of [NodeProcess]es. Add the nodes first: the other methods apply to all nodes
 /// added so far. Closing it kills them and deletes their directory.
-public final class TestCluster implements AutoCloseable {
+public final class TestCluster implements Endpoint, AutoCloseable {
 
   private final Path directory = Suite.scratchDirectory("cluster");
   private final String clusterId = Uuid.randomUuid().toString();
   private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
+  private @Nullable Clients clients;
 
   /// Nodes with both roles and the ids 1 to `size`. The last listener is the controller's.
   public static TestCluster combined(int size, String... listeners) {
@@ -27,9 +29,19 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public NodeProcess add(int id) {
-    var node = new NodeProcess(directory.resolve("node-" + id));
+    return add(id, new NodeProcess(directory.resolve("node-" + id)))
+        .startedWith("--cluster-id", clusterId);
+  }
+
+  /// Adds a node that gets no cluster id, because it is formatted or alone.
+  public NodeProcess add(int id, NodeProcess node) {
     nodes.put(id, node);
-    return node.with("node.id", id).formatWith("--cluster-id", clusterId);
+    return node.with("node.id", id);
+  }
+
+  public TestCluster with(String key, Object value) {
+    nodes().forEach(node -> node.with(key, value));
+    return this;
   }
 
   /// Adds the lines of a properties file.
@@ -60,6 +72,37 @@ public final class TestCluster implements AutoCloseable {
     return this;
   }
 
+  public TestCluster start(Software software) {
+    nodes().forEach(node -> node.start(software));
+    return this;
+  }
+
+  /// Starts all nodes, which must be brokers, and waits until each of them sees all.
+  public TestCluster serve() {
+    start().nodes().forEach(node -> node.awaitBrokers(nodes.size()));
+    return this;
+  }
+
+  public void kill() {
+    nodes().forEach(NodeProcess::kill);
+  }
+
+  /// Chooses the listener and the credentials of [#clients].
+  public TestCluster connect(String listener, Map<String, Object> security) {
+    clients = new Clients(bootstrap(listener), security);
+    return this;
+  }
+
+  /// Those of the first node, unless [#connect] was called.
+  @Override
+  public Clients clients() {
+    return clients == null ? nodes().getFirst().clients() : clients;
+  }
+
+  public List<Path> logDirs() {
+    return nodes().stream().flatMap(node -> node.logDirs().stream()).toList();
+  }
+
   public void awaitReady() {
     nodes().forEach(NodeProcess::awaitReady);
   }
@@ -70,10 +113,12 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private String join(String role, Function<NodeProcess, String> format) {
-    return nodes().stream()
-        .filter(node -> node.setting("process.roles").contains(role))
-        .map(format)
-        .collect(Collectors.joining(","));
+    return nodes(role).stream().map(format).collect(Collectors.joining(","));
+  }
+
+  /// @param role `broker` or `controller`
+  public List<NodeProcess> nodes(String role) {
+    return nodes().stream().filter(node -> node.setting("process.roles").contains(role)).toList();
   }
 
   public NodeProcess node(int id) {
@@ -90,6 +135,9 @@ public final class TestCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    if (clients != null) {
+      clients.close();
+    }
     nodes().forEach(NodeProcess::close);
     Suite.delete(directory);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.wire.Connection;
 import java.io.IOException;
@@ -40,19 +41,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// node is well afterwards. Kafka's broker is not asked: it tries what they claim.
 @OnlyMillrace
 class BadInputTest {
-  private static final SmallNode NODE = new SmallNode();
+  private static final NodeProcess NODE = LittleMemory.node("", "");
   private static final Map<String, MemoryRecords> BATCHES = OverstatedBatches.all();
   private static final short PRODUCE_WITH_NAMES = 12;
   private static final long LONG_AGO_MS = 1_600_000_000_000L;
 
   @BeforeEach
   void start() {
-    NODE.ensureRunning();
+    // A test that ended the node has failed already.
+    if (!NODE.isAlive()) {
+      NODE.serve();
+    }
   }
 
   @AfterEach
   void isWell() {
-    NODE.mustBeWell();
+    LittleMemory.mustBeWell(NODE);
   }
 
   @AfterAll

@@ -3,6 +3,7 @@ package io.millrace.acceptance.hostile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.wire.Connection;
 import java.io.IOException;
@@ -31,7 +32,7 @@ class HoardingTest {
   @Test
   void theOthersAreServed() throws IOException {
     List<Connection> hoarders = new ArrayList<>();
-    try (SmallNode node = new SmallNode().start()) {
+    try (NodeProcess node = LittleMemory.node("", "").serve()) {
       String topic = fill(node.clients());
       try (Neighbours neighbours = new Neighbours(node.clients())) {
         for (int i = 0; i < UNFINISHED; i++) {
@@ -45,7 +46,7 @@ class HoardingTest {
         // As long as it takes to answer somebody who wants as much, and reads it.
         assertThat(node.clients().readAll(topic)).hasSize(STORED);
         assertThat(neighbours.finish()).isPositive();
-        node.mustBeWell();
+        LittleMemory.mustBeWell(node);
       } finally {
         for (Connection hoarder : hoarders) {
           hoarder.close();

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -49,14 +50,14 @@ class MonitoringMemoryTest {
     String url = "http://127.0.0.1:" + receiver.getAddress().getPort();
     String settings =
         "export.interval.ms=2000\nexport.elastic.url=" + url + "\nexport.otlp.url=" + url;
-    try (SmallNode node = new SmallNode("", settings).start();
+    try (NodeProcess node = LittleMemory.node("", settings).serve();
         HttpClient http = HttpClient.newHttpClient()) {
       Admin admin = node.clients().admin();
       subscribeToClientMetrics(admin);
       for (int i = 0; i < PARTITIONS / 1_000; i++) {
         Clients.get(admin.createTopics(List.of(new NewTopic("wide-" + i, 1_000, (short) 1))).all());
       }
-      HttpRequest scrape = HttpRequest.newBuilder(node.metrics()).build();
+      HttpRequest scrape = HttpRequest.newBuilder(LittleMemory.metrics(node)).build();
       try (var _ =
           new KafkaProducer<>(
               Map.<String, Object>of("bootstrap.servers", node.bootstrap()),
@@ -80,8 +81,8 @@ class MonitoringMemoryTest {
                 "millrace_export_dropped_total{to=\"otlp\"} 0",
                 "millrace_client_telemetry_forgotten_total 0");
       }
-      node.mustBeWell();
-      assertThat(node.log()).doesNotContain("OutOfMemoryError");
+      LittleMemory.mustBeWell(node);
+      assertThat(node.output()).doesNotContain("OutOfMemoryError");
     } finally {
       receiver.stop(0);
     }

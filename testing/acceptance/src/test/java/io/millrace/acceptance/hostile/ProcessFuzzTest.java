@@ -3,6 +3,7 @@ package io.millrace.acceptance.hostile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import java.time.Duration;
@@ -28,7 +29,7 @@ class ProcessFuzzTest {
     int requests = given != null ? given * PER_SECOND : BUILD_REQUESTS;
     long seed = Long.getLong("fuzz.seed", given != null ? System.nanoTime() : BUILD_SEED);
     System.out.println(requests + " hostile requests with -Dfuzz.seed=" + seed);
-    try (SmallNode node = new SmallNode().start()) {
+    try (NodeProcess node = LittleMemory.node("", "").serve()) {
       List<String> topics =
           List.of(
               node.clients().topic("events", 3),
@@ -36,16 +37,19 @@ class ProcessFuzzTest {
               node.clients().topic("packed", 3, Map.of("compression.type", "gzip")));
       try (Neighbours neighbours = new Neighbours(node.clients())) {
         Program.Ended ended =
-            hostile(node.port(), seed, requests, topics)
+            hostile(node.port("PLAINTEXT"), seed, requests, topics)
                 .within(PATIENCE.plusSeconds(2L * requests / PER_SECOND))
                 .run();
-        node.mustBeWell();
+        LittleMemory.mustBeWell(node);
         System.out.println(
-            ended.expectSuccess().out().strip() + ", peak " + node.peakKb() / 1024 + " MB");
+            ended.expectSuccess().out().strip()
+                + ", peak "
+                + LittleMemory.peakKb(node) / 1024
+                + " MB");
         assertThat(neighbours.finish()).isPositive();
-        node.mustBeWell();
+        LittleMemory.mustBeWell(node);
         node.stop();
-        node.start();
+        node.serve();
         neighbours.mustBeStored(node.clients());
       }
     }

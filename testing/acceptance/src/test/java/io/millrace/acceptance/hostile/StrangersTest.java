@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.Millrace;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
 import io.millrace.acceptance.wire.Connection;
@@ -55,11 +56,11 @@ class StrangersTest {
   private final List<Integer> ports = FreePorts.choose(2);
   private final List<Connection> strangers = new ArrayList<>();
 
-  private SmallNode node() {
+  private NodeProcess node() {
     Millrace.command("cert", "create", "node", "127.0.0.1", "--dir", certificates.toString())
         .run()
         .expectSuccess();
-    return new SmallNode(
+    return LittleMemory.node(
         ",SECURE://127.0.0.1:%d,SIGNED://127.0.0.1:%d".formatted(ports.get(0), ports.get(1)),
         """
         listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,\\
@@ -95,7 +96,7 @@ class StrangersTest {
     List<Thread> guessers = new ArrayList<>();
     Level usual = CLIENT_LOG.getLevel();
     CLIENT_LOG.setLevel(Level.OFF);
-    try (SmallNode node = node().start();
+    try (NodeProcess node = node().serve();
         Clients known = new Clients("127.0.0.1:" + ports.get(0), client("of-alice"))) {
       try (Neighbours neighbours = new Neighbours(known)) {
         for (int i = 0; i < GUESSERS; i++) {
@@ -119,9 +120,9 @@ class StrangersTest {
         }
         assertThat(neighbours.finish()).isPositive();
         assertThat(guesses).hasPositiveValue();
-        assertThat(node.log().lines().filter(line -> line.contains("Failed authentication")))
+        assertThat(node.output().lines().filter(line -> line.contains("Failed authentication")))
             .hasSizeLessThan(20);
-        node.mustBeWell();
+        LittleMemory.mustBeWell(node);
       } finally {
         over.set(true);
         for (Thread guesser : guessers) {

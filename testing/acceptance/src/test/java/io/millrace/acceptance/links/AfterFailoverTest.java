@@ -3,7 +3,8 @@ package io.millrace.acceptance.links;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
-import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.Linking;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import java.time.Duration;
@@ -23,24 +24,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AfterFailoverTest {
   private static final Duration POLL = Duration.ofMillis(100);
 
-  @AutoClose private static final LinkedNode EAST = new LinkedNode();
-  @AutoClose private static final LinkedNode WEST = new LinkedNode();
+  @AutoClose private static final NodeProcess EAST = Linking.node();
+  @AutoClose private static final NodeProcess WEST = Linking.node();
 
   @BeforeAll
   static void failOver() {
-    LinkedNode.startPair(EAST, WEST);
+    Linking.startPair(EAST, WEST);
     EAST.run("topic create pay-card pay-own.diverged -p 1").expectSuccess();
     EAST.run(
             "config set group jobs share.auto.offset.reset=earliest errors.deadletterqueue.topic.name=dlq.jobs errors.deadletterqueue.copy.record.enable=true")
         .expectSuccess();
     Topics.write(EAST.clients(), "pay-card", "kept", 1);
-    WEST.mirror("pay-card");
+    Linking.mirror(WEST, "pay-card");
     Topics.awaitEqual(EAST.clients(), WEST.clients(), "pay-card");
     WEST.awaitOutput("config describe group jobs", "dlq.jobs");
-    WEST.execute("pause pay-card");
+    Linking.execute(WEST, "pause pay-card");
     WEST.awaitOutput("health", "is paused");
     Topics.write(EAST.clients(), "pay-card", "saved", 1);
-    WEST.execute("failover pay-card");
+    Linking.execute(WEST, "failover pay-card");
     WEST.awaitOutput("link report pay-card", "is complete");
   }
 
@@ -72,7 +73,7 @@ class AfterFailoverTest {
             "kcat",
             "kcat",
             "-b",
-            EAST.node.bootstrap(),
+            EAST.bootstrap(),
             "-e",
             "-X",
             "auto.offset.reset=earliest",

@@ -7,7 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.BootstrapName;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.Linking;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
@@ -42,23 +43,22 @@ class ClientsFollowTest {
     DISASTER
   }
 
-  @AutoClose private final LinkedNode east = new LinkedNode();
-  @AutoClose private final LinkedNode west = new LinkedNode();
+  @AutoClose private final NodeProcess east = Linking.node();
+  @AutoClose private final NodeProcess west = Linking.node();
 
   @ParameterizedTest
   @EnumSource
   void producersConsumersAndStreamsContinue(Switch kind, @TempDir Path state) throws IOException {
-    for (LinkedNode each : List.of(east, west)) {
-      each.node
-          .with("group.streams.min.heartbeat.interval.ms", "200")
+    for (NodeProcess each : List.of(east, west)) {
+      each.with("group.streams.min.heartbeat.interval.ms", "200")
           .with("group.streams.heartbeat.interval.ms", "200")
           .with("group.streams.initial.rebalance.delay.ms", "0");
     }
-    LinkedNode.startPair(east, west);
+    Linking.startPair(east, west);
     east.run("topic create orders numbers payments count-classic count-streams -p 1")
         .expectSuccess();
-    west.execute("create peer");
-    try (var name = new BootstrapName(east.node.bootstrap());
+    Linking.execute(west, "create peer");
+    try (var name = new BootstrapName(east.bootstrap());
         var clients = new Clients(name.address());
         var classic = new GroupMember(clients, "orders", "classic");
         var consumer = new GroupMember(clients, "orders", "consumer");
@@ -82,7 +82,7 @@ class ClientsFollowTest {
       }
       switchOver(kind);
       Files.deleteIfExists(state.resolve("pause"));
-      name.moveTo(west.node.bootstrap());
+      name.moveTo(west.bootstrap());
 
       List<String> after = send(producer, "after");
       assertThat(Topics.values(west.clients(), "orders"))
@@ -114,7 +114,7 @@ class ClientsFollowTest {
   private void switchOver(Switch kind) {
     if (kind == Switch.PLANNED) {
       east.run("config set broker default rebootstrap.listeners=PLAINTEXT").expectSuccess();
-      west.execute("reverse peer");
+      Linking.execute(west, "reverse peer");
       return;
     }
     for (String group : List.of("classic", "consumer", "count-classic", "count-streams")) {
@@ -137,8 +137,8 @@ class ClientsFollowTest {
             "count-streams-store-changelog")) {
       Topics.awaitEqual(east.clients(), west.clients(), topic);
     }
-    east.node.kill();
-    west.execute("failover peer");
+    east.kill();
+    Linking.execute(west, "failover peer");
   }
 
   private static List<String> send(Producer<String, String> producer, String prefix) {
@@ -178,7 +178,7 @@ class ClientsFollowTest {
     return streams;
   }
 
-  private static void awaitCounts(LinkedNode primary, int total) {
+  private static void awaitCounts(NodeProcess primary, int total) {
     List<String> counts = IntStream.rangeClosed(1, total).mapToObj(String::valueOf).toList();
     for (String topic : List.of("count-classic", "count-streams")) {
       Await.until(

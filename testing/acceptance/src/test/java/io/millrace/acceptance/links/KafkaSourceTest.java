@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.LinkedNode;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.Linking;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.Suite;
 import io.millrace.acceptance.secure.Authority;
 import java.io.IOException;
@@ -47,8 +47,8 @@ class KafkaSourceTest {
   private static final String LOGIN =
       "org.apache.kafka.common.security.plain.PlainLoginModule required ";
 
-  @AutoClose private final NodeInPlace kafka = new NodeInPlace(1);
-  @AutoClose private final LinkedNode millrace = new LinkedNode();
+  @AutoClose private final NodeProcess kafka = NodeProcess.single(1);
+  @AutoClose private final NodeProcess millrace = Linking.node();
 
   @Test
   void migratesTopicsAndLiveGroups(@TempDir Path directory) throws Exception {
@@ -73,7 +73,7 @@ class KafkaSourceTest {
     try (var classic = new GroupMember(source, orders, "classic");
         var consumer = new GroupMember(source, orders, "consumer")) {
       Topics.write(source, orders, "old", 20);
-      millrace.execute("create kafka");
+      Linking.execute(millrace, "create kafka");
       List<String> live = Topics.write(source, orders, "live", 20);
       classic.await(live);
       consumer.await(live);
@@ -98,11 +98,11 @@ class KafkaSourceTest {
     List<String> unread = new ArrayList<>(Topics.write(source, orders, "unread", 5));
 
     assertThat(millrace.run("link reverse kafka --execute").exitCode()).isEqualTo(1);
-    assertThat(millrace.execute("promote kafka")).contains("is STOPPED");
+    assertThat(Linking.execute(millrace, "promote kafka")).contains("is STOPPED");
 
     Topics.awaitEqual(source, mirror, orders);
     Topics.awaitEqual(source, mirror, added);
-    assertThat(checksum(millrace.node, bulk)).isEqualTo(checksum(kafka, bulk));
+    assertThat(checksum(millrace, bulk)).isEqualTo(checksum(kafka, bulk));
     assertThat(millrace.run("config describe topic " + orders).out())
         .containsPattern("cleanup.policy\\W+compact");
     unread.addAll(Topics.write(mirror, orders, "new", 5));
@@ -116,8 +116,8 @@ class KafkaSourceTest {
   private void start(Authority authority) {
     if (MEGABYTES > 100) {
       // Only the optimizing compiler has the intrinsics for TLS.
-      kafka.withJvmOptions("-XX:TieredStopAtLevel=4");
-      millrace.node.withJvmOptions("-XX:TieredStopAtLevel=4");
+      kafka.jvmOptions("-XX:TieredStopAtLevel=4");
+      millrace.jvmOptions("-XX:TieredStopAtLevel=4");
     }
     String secure = "127.0.0.1:" + FreePorts.chooseOne();
     String listeners = "PLAINTEXT://" + kafka.bootstrap() + ",SASL_SSL://" + secure;
@@ -134,18 +134,17 @@ class KafkaSourceTest {
         .with("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
         .with("super.users", "User:ANONYMOUS")
         .formattedByKafka()
-        .begin(Software.KAFKA);
+        .start(Software.KAFKA);
     millrace
         .withRemote("kafka", secure)
-        .node
         .with("link.remote.kafka.security.protocol", "SASL_SSL")
         .with("link.remote.kafka.sasl.mechanism", "PLAIN")
         .with(
             "link.remote.kafka.sasl.jaas.config", LOGIN + "username=\"link\" password=\"secret\";")
         .with("link.remote.kafka.ssl.truststore.type", "PEM")
         .with("link.remote.kafka.ssl.truststore.location", authority.ca().toString())
-        .start(Software.MILLRACE);
-    kafka.awaitAnswer();
+        .serve(Software.MILLRACE);
+    kafka.awaitBrokers(1);
   }
 
   private void allow(ResourceType type, AclOperation operation) {
@@ -171,7 +170,7 @@ class KafkaSourceTest {
   }
 
   /// The checksum of all bytes in a topic's segments.
-  private static long checksum(NodeInPlace node, String topic) throws IOException {
+  private static long checksum(NodeProcess node, String topic) throws IOException {
     long bytes = 0;
     try (Stream<Path> files = Suite.walk(node.logDirs().getFirst());
         var out = new CheckedOutputStream(OutputStream.nullOutputStream(), new CRC32C())) {

@@ -3,7 +3,7 @@ package io.millrace.acceptance.links;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.Linking;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Smoke;
 import org.apache.kafka.common.TopicPartition;
@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 class LinkSmokeTest {
   @Test
   void mirrorsATopicWithItsGroupOffsetsAndReverses() {
-    try (var east = new LinkedNode();
-        var west = new LinkedNode()) {
-      LinkedNode.startPair(east, west);
+    try (var east = Linking.node();
+        var west = Linking.node()) {
+      Linking.startPair(east, west);
       String topic = east.clients().topic("orders", 1);
       Topics.write(east.clients(), topic, "east", 10);
       Topics.commit(east.clients(), "billing", topic, 7);
@@ -25,12 +25,12 @@ class LinkSmokeTest {
       assertThat(west.run("link create peer").expectSuccess().out())
           .contains("new -> MIRRORING", topic);
       assertThat(west.run("link status").expectSuccess().out()).isEmpty();
-      west.execute("create peer");
+      Linking.execute(west, "create peer");
       Topics.awaitEqual(east.clients(), west.clients(), topic);
       assertThatThrownBy(() -> Topics.write(west.clients(), topic, "rejected", 1))
           .isInstanceOf(PolicyViolationException.class);
 
-      assertThat(west.execute("reverse peer")).contains("link peer is PRIMARY");
+      assertThat(Linking.execute(west, "reverse peer")).contains("link peer is PRIMARY");
       assertThat(Topics.committed(west.clients(), "billing"))
           .containsEntry(new TopicPartition(topic, 0), 7L);
       Topics.write(west.clients(), topic, "west", 10);

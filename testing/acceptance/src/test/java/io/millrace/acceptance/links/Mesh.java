@@ -7,6 +7,7 @@ import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.harness.TestCluster;
 import io.millrace.acceptance.secure.Authority;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,8 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -29,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class Mesh implements AutoCloseable {
   private final Path directory = Suite.scratchDirectory("mesh");
   private final Commands commands = new Commands(Map.of("XDG_CONFIG_HOME", directory.toString()));
-  private final Map<String, List<NodeProcess>> nodes = new LinkedHashMap<>();
-  private final Map<String, Clients> clients = new LinkedHashMap<>();
+  private final Map<String, TestCluster> clusters = new LinkedHashMap<>();
 
   /// @param secure whether to use mutual TLS, and give the links only the manual's permissions
   void start(List<String> regions, int size, boolean secure) {
@@ -38,25 +36,15 @@ final class Mesh implements AutoCloseable {
     Map<String, Object> admin = tls(authority, "admin");
     Map<String, Object> link = tls(authority, "link");
     for (String region : regions) {
-      nodes.put(
-          region,
-          IntStream.rangeClosed(1, size)
-              .mapToObj(id ->
-                  NodeProcess.withClientListener(
-                          directory.resolve(region + id), secure ? "SSL" : "PLAINTEXT")
-                      .with("node.id", id))
-              .toList());
+      String listener = secure ? "CLIENTS:SSL" : "CLIENTS:PLAINTEXT";
+      var cluster =
+          TestCluster.combined(size, "INTERNAL:PLAINTEXT", listener, "CONTROLLER:PLAINTEXT");
+      clusters.put(region, cluster.staticQuorum("CONTROLLER").connect("CLIENTS", admin));
     }
-    nodes.forEach((region, cluster) -> {
-      String id = Uuid.randomUuid().toString();
-      for (NodeProcess node : cluster) {
-        node.formatWith("--cluster-id", id)
-            .jvmOptions("-XX:TieredStopAtLevel=1 -Xmx256m")
-            .with(
-                "controller.quorum.voters",
-                cluster.stream()
-                    .map(it -> it.id() + "@" + it.address("CONTROLLER"))
-                    .collect(Collectors.joining(",")))
+    clusters.forEach((region, cluster) -> {
+      for (NodeProcess node : cluster.nodes()) {
+        node.jvmOptions("-XX:TieredStopAtLevel=1 -Xmx256m")
+            .with("inter.broker.listener.name", "INTERNAL")
             .with("group.initial.rebalance.delay.ms", 0)
             .with("default.replication.factor", size)
             .with("transaction.state.log.min.isr", 1);
@@ -65,7 +53,7 @@ final class Mesh implements AutoCloseable {
         }
         for (String other : regions) {
           if (!other.equals(region)) {
-            node.with("link.remote." + other + ".bootstrap.servers", bootstrap(other));
+            node.withRemote(other, bootstrap(other));
             link.forEach((key, value) -> node.with("link.remote." + other + "." + key, value));
           }
         }
@@ -83,8 +71,10 @@ final class Mesh implements AutoCloseable {
               .with("super.users", "User:admin;User:ANONYMOUS");
         }
       }
-      restart(region);
-      clients.put(region, new Clients(bootstrap(region), admin));
+      cluster.start();
+    });
+    clusters.forEach((region, cluster) -> {
+      cluster.awaitReady();
       run("profile set "
               + region
               + " -b "
@@ -133,13 +123,11 @@ final class Mesh implements AutoCloseable {
   }
 
   private String bootstrap(String region) {
-    return Clients.at(nodes, region).stream()
-        .map(it -> it.address("CLIENTS"))
-        .collect(Collectors.joining(","));
+    return clients(region).bootstrap();
   }
 
   Clients clients(String region) {
-    return Clients.at(clients, region);
+    return Clients.at(clusters, region).clients();
   }
 
   Program.Ended run(String command) {
@@ -165,20 +153,18 @@ final class Mesh implements AutoCloseable {
   }
 
   void kill(String region) {
-    Clients.at(nodes, region).forEach(NodeProcess::close);
+    Clients.at(clusters, region).kill();
   }
 
   void restart(String region) {
-    Clients.at(nodes, region).forEach(NodeProcess::start);
-    Clients.at(nodes, region).forEach(NodeProcess::awaitReady);
+    Clients.at(clusters, region).start().awaitReady();
   }
 
   @Override
   public void close() {
     try (commands) {
-      clients.values().forEach(Clients::close);
+      clusters.values().forEach(TestCluster::close);
     } finally {
-      nodes.keySet().forEach(this::kill);
       Suite.delete(directory);
     }
   }

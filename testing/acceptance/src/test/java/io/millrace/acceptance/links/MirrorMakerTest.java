@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.ManualPage;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,11 +46,11 @@ class MirrorMakerTest {
 
   @Test
   void copiesRecordsAndGroupOffsetsInBothDirections(@TempDir Path directory) throws IOException {
-    try (var kafka = new NodeInPlace(1).formattedByKafka();
-        var millrace = new NodeInPlace(1)) {
-      kafka.begin(Software.KAFKA);
-      millrace.start(Software.MILLRACE);
-      kafka.awaitAnswer();
+    try (var kafka = NodeProcess.single(1).formattedByKafka();
+        var millrace = NodeProcess.single(1)) {
+      kafka.start(Software.KAFKA);
+      millrace.serve(Software.MILLRACE);
+      kafka.awaitBrokers(1);
       String orders = fill(kafka.clients(), "orders");
       String payments = fill(millrace.clients(), "payments");
       Path file =

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.acceptance.harness.Await;
-import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.Linking;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import java.nio.file.Path;
@@ -19,24 +20,24 @@ import org.junit.jupiter.api.io.TempDir;
 /// Each mistake is refused with its reason, or loses nothing.
 @OnlyMillrace
 class OperatorMistakesTest {
-  @AutoClose private static final LinkedNode EAST = new LinkedNode();
-  @AutoClose private static final LinkedNode WEST = new LinkedNode();
+  @AutoClose private static final NodeProcess EAST = Linking.node();
+  @AutoClose private static final NodeProcess WEST = Linking.node();
 
   @BeforeAll
   static void start() {
-    WEST.withRemote("self", WEST.node.bootstrap());
-    LinkedNode.startPair(EAST, WEST);
+    WEST.withRemote("self", WEST.bootstrap());
+    Linking.startPair(EAST, WEST);
   }
 
   private static String mirroredTopic() {
     String topic = EAST.clients().topic("orders", 1);
     Topics.write(EAST.clients(), topic, "kept", 2);
-    WEST.mirror(topic);
+    Linking.mirror(WEST, topic);
     Topics.awaitEqual(EAST.clients(), WEST.clients(), topic);
     return topic;
   }
 
-  private static void assertRefused(LinkedNode cluster, String command, String reason) {
+  private static void assertRefused(NodeProcess cluster, String command, String reason) {
     Program.Ended result = cluster.run(command + " --execute");
     assertThat(result.exitCode()).as(result.toString()).isIn(1, 2);
     assertThat(result.err()).containsPattern(reason);
@@ -50,7 +51,7 @@ class OperatorMistakesTest {
 
   @Test
   void droppingALeaseThatDoesNotExist() {
-    assertThat(WEST.execute("drop-lease typo")).contains("No topic");
+    assertThat(Linking.execute(WEST, "drop-lease typo")).contains("No topic");
   }
 
   @Test
@@ -64,10 +65,10 @@ class OperatorMistakesTest {
     String topic = mirroredTopic();
     assertRefused(EAST, "link failover " + topic, "has the mirror");
 
-    WEST.execute("failover " + topic);
+    Linking.execute(WEST, "failover " + topic);
     Topics.write(WEST.clients(), topic, "west", 1);
     JsonNode epoch = WEST.json("link status " + topic).path("epoch");
-    assertThat(WEST.execute("failover " + topic)).contains("already");
+    assertThat(Linking.execute(WEST, "failover " + topic)).contains("already");
 
     assertThat(WEST.json("link status " + topic).path("epoch")).isEqualTo(epoch);
     Topics.awaitEqual(WEST.clients(), EAST.clients(), topic);
@@ -87,11 +88,11 @@ class OperatorMistakesTest {
   }
 
   private static void failOverWithoutTheTail(
-      String topic, LinkedNode primary, LinkedNode mirror, String prefix) {
-    mirror.execute("pause " + topic);
+      String topic, NodeProcess primary, NodeProcess mirror, String prefix) {
+    Linking.execute(mirror, "pause " + topic);
     mirror.awaitOutput("health", "link " + topic + " is paused");
     List<String> tail = Topics.write(primary.clients(), topic, prefix, 3);
-    assertThat(mirror.execute("failover " + topic)).contains("warning");
+    assertThat(Linking.execute(mirror, "failover " + topic)).contains("warning");
     mirror.awaitOutput("link report " + topic, "is complete");
     assertThat(Topics.values(primary.clients(), topic + ".diverged")).isEqualTo(tail);
   }
@@ -114,9 +115,9 @@ class OperatorMistakesTest {
     WEST.run("topic create " + topic + " -p 1").expectSuccess();
     List<String> east = Topics.write(EAST.clients(), topic, "east", 2);
     List<String> west = Topics.write(WEST.clients(), topic, "west", 2);
-    WEST.execute("create from-east --remote peer --prefix east. --topics *" + topic);
+    Linking.execute(WEST, "create from-east --remote peer --prefix east. --topics *" + topic);
     Await.until("the mirror", () -> Topics.values(WEST.clients(), "east." + topic), east::equals);
-    EAST.execute("create from-west --remote peer --prefix west. --topics *" + topic);
+    Linking.execute(EAST, "create from-west --remote peer --prefix west. --topics *" + topic);
     Await.until("the mirror", () -> Topics.values(EAST.clients(), "west." + topic), west::equals);
 
     assertThat(get(EAST.clients().admin().listTopics().names()))
@@ -126,25 +127,25 @@ class OperatorMistakesTest {
 
   @Test
   void aSharedBucketAndThenTheWrongClusterBehindAName(@TempDir Path bucket) {
-    try (var source = new LinkedNode();
-        var mirror = new LinkedNode()) {
-      source.node.with("tier.store", "file:" + bucket.resolve("shared"));
-      mirror.node.with("tier.store", "file:" + bucket.resolve("shared"));
-      LinkedNode.startPair(source, mirror);
+    try (var source = Linking.node();
+        var mirror = Linking.node()) {
+      source.with("tier.store", "file:" + bucket.resolve("shared"));
+      mirror.with("tier.store", "file:" + bucket.resolve("shared"));
+      Linking.startPair(source, mirror);
       String topic = source.clients().topic("orders", 1, Map.of("remote.storage.enable", "true"));
       List<String> values = Topics.write(source.clients(), topic, "kept", 2);
       assertRefused(mirror, "link create peer", "tier.store");
 
-      mirror.node.stop();
-      mirror.node.with("tier.store", "file:" + bucket.resolve("own"));
-      mirror.start();
-      mirror.mirror(topic);
+      mirror.stop();
+      mirror.with("tier.store", "file:" + bucket.resolve("own"));
+      mirror.serve();
+      Linking.mirror(mirror, topic);
       Topics.awaitEqual(source.clients(), mirror.clients(), topic);
 
       EAST.run("topic create " + topic + " -p 1").expectSuccess();
       Topics.write(EAST.clients(), topic, "foreign", 5);
-      mirror.node.stop();
-      mirror.withRemote("peer", EAST.node.bootstrap()).start();
+      mirror.stop();
+      mirror.withRemote("peer", EAST.bootstrap()).serve();
       String wrongId = get(EAST.clients().admin().describeCluster().clusterId());
       mirror.awaitOutput("link status", wrongId);
       assertRefused(mirror, "link reverse " + topic, wrongId);

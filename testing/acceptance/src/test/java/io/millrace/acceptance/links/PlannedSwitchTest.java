@@ -3,7 +3,8 @@ package io.millrace.acceptance.links;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Commands;
-import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.Linking;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
@@ -13,13 +14,13 @@ import org.junit.jupiter.api.Test;
 
 @OnlyMillrace
 class PlannedSwitchTest {
-  @AutoClose private final LinkedNode east = new LinkedNode();
-  @AutoClose private final LinkedNode west = new LinkedNode();
+  @AutoClose private final NodeProcess east = Linking.node();
+  @AutoClose private final NodeProcess west = Linking.node();
 
   @Test
   void librdkafkaAbortsATransactionOnAMovedTopicAndContinues() {
     String moved = mirrorTopic();
-    west.execute("reverse peer");
+    Linking.execute(west, "reverse peer");
     String local = east.clients().topic("local", 1);
 
     var client =
@@ -27,7 +28,7 @@ class PlannedSwitchTest {
             "/usr/bin/python3",
             "python3-confluent-kafka",
             Suite.basedir().resolve("clients/python/moved.py").toString(),
-            east.node.bootstrap(),
+            east.bootstrap(),
             moved,
             local);
 
@@ -43,13 +44,7 @@ class PlannedSwitchTest {
     var result =
         Commands.run(
             List.of(
-                "link",
-                "reverse",
-                "peer",
-                "--execute",
-                "--timeout=10",
-                "-b",
-                west.node.bootstrap()));
+                "link", "reverse", "peer", "--execute", "--timeout=10", "-b", west.bootstrap()));
 
     assertThat(result.err()).contains("to reach offset 31", "the source accepts writes again");
     assertThat(result.exitCode()).isEqualTo(3);
@@ -58,10 +53,10 @@ class PlannedSwitchTest {
   }
 
   private String mirrorTopic() {
-    LinkedNode.startPair(east, west);
+    Linking.startPair(east, west);
     String topic = east.clients().topic("orders", 1);
     Topics.write(east.clients(), topic, "mirrored", 1);
-    west.execute("create peer");
+    Linking.execute(west, "create peer");
     Topics.awaitEqual(east.clients(), west.clients(), topic);
     return topic;
   }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.DumpLog;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Software;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.SortedMap;
@@ -25,26 +25,26 @@ class InPlaceTest {
 
   /// How each of them ends.
   enum Ending {
-    CLEAN(NodeInPlace::stop),
-    KILLED(NodeInPlace::kill);
+    CLEAN(NodeProcess::stop),
+    KILLED(NodeProcess::kill);
 
-    private final Consumer<NodeInPlace> how;
+    private final Consumer<NodeProcess> how;
 
-    Ending(Consumer<NodeInPlace> how) {
+    Ending(Consumer<NodeProcess> how) {
       this.how = how;
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"KAFKA,KILLED", "KAFKA_4_3,CLEAN"})
-  void eachVersionAlsoSurvivesTheOtherEnding(Software kafka, Ending ending) {
+  @CsvSource({"PINNED,KILLED", "V4_3,CLEAN"})
+  void eachVersionAlsoSurvivesTheOtherEnding(Software.Kafka kafka, Ending ending) {
     thereAndBack(kafka, ending);
   }
 
   @ParameterizedTest
-  @CsvSource({"KAFKA,CLEAN", "KAFKA_4_3,KILLED"})
-  void thereAndBack(Software kafka, Ending ending) {
-    try (NodeInPlace node = new NodeInPlace(2).formattedBy(kafka).start(kafka)) {
+  @CsvSource({"PINNED,CLEAN", "V4_3,KILLED"})
+  void thereAndBack(Software.Kafka kafka, Ending ending) {
+    try (NodeProcess node = NodeProcess.single(2).formattedBy(kafka).serve(kafka)) {
       Clients clients = node.clients();
       Filling filling = new Filling(clients);
       filling.topics();
@@ -61,8 +61,8 @@ class InPlaceTest {
         for (Software next : List.of(Software.MILLRACE, kafka, Software.MILLRACE)) {
           SortedMap<String, List<String>> before = Contents.of(clients);
           ending.how.accept(node);
-          node.start(next);
-          Contents.same(next.name(), Contents.of(clients), before);
+          node.serve(next);
+          Contents.same(next.toString(), Contents.of(clients), before);
           assertThat(node.logDirs().stream().anyMatch(it -> Files.exists(it.resolve(MANIFEST))))
               .as("Kafka deletes the manifest, which it would not keep current")
               .isEqualTo(next != kafka);

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.OnlyMillrace;
-import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.rolling.Pipeline;
-import io.millrace.acceptance.rolling.RollingCluster;
-import io.millrace.acceptance.rolling.Software;
+import io.millrace.acceptance.rolling.RollingUpgrade;
 import java.io.IOException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.junit.jupiter.api.Test;
@@ -19,27 +18,28 @@ class LiveReplacementTest {
 
   @Test
   void kafka44() throws IOException {
-    replaceAndGoBack(Software.kafka(Suite.classPath()));
+    replaceAndGoBack(Software.KAFKA);
   }
 
   @Test
   void kafka39() throws IOException {
-    replaceAndGoBack(Software.kafka(Suite.classPathOfKafka("3.9")));
+    replaceAndGoBack(Software.Kafka.V3_9);
   }
 
   private static void replaceAndGoBack(Software kafka) throws IOException {
-    try (var cluster = RollingCluster.separateWithSasl(kafka);
+    try (var cluster = RollingUpgrade.separateWithSasl().start(kafka);
         var load = new Pipeline(cluster)) {
-      load.roll(RollingCluster.BROKERS, Software.CURRENT);
-      assertThatThrownBy(cluster::validateMinInSyncRacks)
+      load.roll(RollingUpgrade.BROKERS, Software.MILLRACE);
+      assertThatThrownBy(() -> RollingUpgrade.validateMinInSyncRacks(cluster))
           .isInstanceOf(InvalidConfigurationException.class);
-      load.roll(cluster.voters(), Software.CURRENT);
-      Await.untilAsserted("region settings are accepted", cluster::validateMinInSyncRacks);
+      load.roll(RollingUpgrade.voters(cluster), Software.MILLRACE);
+      Await.untilAsserted(
+          "region settings are accepted", () -> RollingUpgrade.validateMinInSyncRacks(cluster));
 
-      load.roll(RollingCluster.BROKERS, kafka);
-      assertThatThrownBy(cluster::validateMinInSyncRacks)
+      load.roll(RollingUpgrade.BROKERS, kafka);
+      assertThatThrownBy(() -> RollingUpgrade.validateMinInSyncRacks(cluster))
           .hasMessageContaining("nodes [1, 2, 3] run Apache Kafka");
-      load.roll(cluster.voters(), kafka);
+      load.roll(RollingUpgrade.voters(cluster), kafka);
 
       load.verify();
     }

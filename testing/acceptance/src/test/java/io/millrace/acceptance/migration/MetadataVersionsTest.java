@@ -6,10 +6,10 @@ import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.DumpLog;
 import io.millrace.acceptance.harness.KafkaTool;
 import io.millrace.acceptance.harness.Millrace;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,11 +30,11 @@ class MetadataVersionsTest {
   /// metadata Kafka's own tools read.
   @Test
   void theOldestWithSnapshots() {
-    try (NodeInPlace node =
-        new NodeInPlace(1)
+    try (NodeProcess node =
+        NodeProcess.single(1)
             .with("metadata.log.max.record.bytes.between.snapshots", "500")
             .formattedByKafkaWithStaticVoter("--release-version", "3.3-IV3")
-            .start(Software.KAFKA)) {
+            .serve(Software.KAFKA)) {
       Clients clients = node.clients();
       Filling filling = new Filling(clients);
       filling.one("first");
@@ -51,7 +51,7 @@ class MetadataVersionsTest {
                   .out())
           .contains("metadata.version 3.3-IV3", "a start loads every log without recovery");
 
-      node.start(Software.MILLRACE);
+      node.serve(Software.MILLRACE);
       Contents.same("MILLRACE", Contents.of(clients), before);
       filling.one("third");
       node.stop();
@@ -88,11 +88,11 @@ class MetadataVersionsTest {
   /// A cluster of the release before keeps its metadata version until somebody raises it.
   @Test
   void theReleaseBeforeUntilItIsUpgraded() {
-    try (NodeInPlace node =
-        new NodeInPlace(1).formattedBy(Software.KAFKA_4_3).start(Software.KAFKA_4_3)) {
+    try (NodeProcess node =
+        NodeProcess.single(1).formattedBy(Software.Kafka.V4_3).serve(Software.Kafka.V4_3)) {
       new Filling(node.clients()).one("first");
       node.stop();
-      node.start(Software.MILLRACE);
+      node.serve(Software.MILLRACE);
       assertThat(features(node, "describe"))
           .containsPattern("metadata.version\\s.*FinalizedVersionLevel: 4.3-IV0");
 
@@ -100,15 +100,15 @@ class MetadataVersionsTest {
           .contains("metadata.version was upgraded to 33.");
       new Filling(node.clients()).one("second");
       node.stop();
-      SortedMap<String, List<String>> before = Contents.of(node.start(Software.KAFKA).clients());
+      SortedMap<String, List<String>> before = Contents.of(node.serve(Software.KAFKA).clients());
       node.stop();
-      Contents.same("MILLRACE", Contents.of(node.start(Software.MILLRACE).clients()), before);
+      Contents.same("MILLRACE", Contents.of(node.serve(Software.MILLRACE).clients()), before);
       assertThat(features(node, "describe"))
           .containsPattern("metadata.version\\s.*FinalizedVersionLevel: 4.4-IV2");
     }
   }
 
-  private static String features(NodeInPlace node, String... arguments) {
+  private static String features(NodeProcess node, String... arguments) {
     return KafkaTool.FEATURES
         .run(
             Stream.concat(Stream.of("--bootstrap-server", node.bootstrap()), Stream.of(arguments))
@@ -121,11 +121,11 @@ class MetadataVersionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"3.3-IV3", "3.7-IV4", "4.0-IV3"})
   void neverStarted(String version) {
-    try (NodeInPlace node =
-        new NodeInPlace(2)
+    try (NodeProcess node =
+        NodeProcess.single(2)
             .with("cordoned.log.dirs", "*")
             .formattedByKafkaWithStaticVoter("--release-version", version)
-            .start(Software.MILLRACE)) {
+            .serve(Software.MILLRACE)) {
       new Filling(node.clients()).one("first");
       // The controller, which knows no cordons before 4.3, has just placed a replica there.
       assertThat(Clients.get(node.clients().admin().describeLogDirs(List.of(1)).allDescriptions()))

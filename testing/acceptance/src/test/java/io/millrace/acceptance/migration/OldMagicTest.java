@@ -3,9 +3,9 @@ package io.millrace.acceptance.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Software;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -32,24 +32,24 @@ class OldMagicTest {
 
   @Test
   void messageSetsAreServedAsTheyAre() throws IOException {
-    try (NodeInPlace node = new NodeInPlace(1).formattedByKafka().start(Software.KAFKA)) {
+    try (NodeProcess node = NodeProcess.single(1).formattedByKafka().serve(Software.KAFKA)) {
       Clients clients = node.clients();
       clients.create(
           new NewTopic("old", 1, (short) 1)
               .configs(Map.of("retention.ms", "-1", "index.interval.bytes", "100")));
       node.stop();
       replaceSegment(node.logDirs().getFirst().resolve("old-0"));
-      node.start(Software.KAFKA);
+      node.serve(Software.KAFKA);
       SortedMap<String, List<String>> before = Contents.of(clients);
       assertThat(before.get("records old")).hasSize(50);
       node.kill();
 
-      node.start(Software.MILLRACE);
+      node.serve(Software.MILLRACE);
       Contents.same("MILLRACE", Contents.of(clients), before);
       new Filling(clients).one("new");
       before = Contents.of(clients);
       node.kill();
-      node.start(Software.MILLRACE);
+      node.serve(Software.MILLRACE);
       Contents.same("MILLRACE after a kill", Contents.of(clients), before);
     }
   }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Software;
 import java.time.Duration;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
@@ -19,15 +19,15 @@ class OpenTransactionTest {
 
   @Test
   void isEndedByWhoeverComesNext() {
-    try (NodeInPlace node = new NodeInPlace(1).formattedByKafka().start(Software.KAFKA)) {
+    try (NodeProcess node = NodeProcess.single(1).formattedByKafka().serve(Software.KAFKA)) {
       new Filling(node.clients()).one("orders");
       leaveOpen(node, "lost with Kafka");
 
-      node.start(Software.MILLRACE);
+      node.serve(Software.MILLRACE);
       commit(node, "kept by Millrace");
       leaveOpen(node, "lost with Millrace");
 
-      node.start(Software.KAFKA);
+      node.serve(Software.KAFKA);
       commit(node, "kept by Kafka");
       Await.untilAsserted(
           "the markers are written",
@@ -39,7 +39,7 @@ class OpenTransactionTest {
     }
   }
 
-  private static void leaveOpen(NodeInPlace node, String value) {
+  private static void leaveOpen(NodeProcess node, String value) {
     Producer<String, String> producer = node.clients().producer("transactional.id", "till-7");
     producer.initTransactions();
     producer.beginTransaction();
@@ -48,7 +48,7 @@ class OpenTransactionTest {
     producer.close(Duration.ZERO);
   }
 
-  private static void commit(NodeInPlace node, String value) {
+  private static void commit(NodeProcess node, String value) {
     try (Producer<String, String> producer =
         node.clients().producer("transactional.id", "till-7")) {
       producer.initTransactions();

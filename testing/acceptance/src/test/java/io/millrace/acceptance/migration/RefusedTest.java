@@ -2,10 +2,10 @@ package io.millrace.acceptance.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Software;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ class RefusedTest {
   /// As when the files of one disk were copied to another and `meta.properties` was made anew.
   @Test
   void aVoterUnderAnotherDirectoryId() throws IOException {
-    try (NodeInPlace node = new NodeInPlace(1).formattedByKafka().start(Software.KAFKA)) {
+    try (NodeProcess node = NodeProcess.single(1).formattedByKafka().serve(Software.KAFKA)) {
       new Filling(node.clients()).one("orders");
       node.stop();
       Path data = node.logDirs().getFirst();
@@ -33,7 +33,7 @@ class RefusedTest {
               .replaceFirst("directory.id=\\S+", "directory.id=AAAAAAAAAAcAAAAAAAAACA"));
       SortedMap<String, Long> before = files(data);
 
-      Program.Ended refused = node.startInVain(Software.MILLRACE);
+      Program.Ended refused = node.startInVain();
       assertThat(refused.exitCode()).isEqualTo(1);
       assertThat(refused.err()).contains("Restore meta.properties");
       assertThat(files(data)).isEqualTo(before);

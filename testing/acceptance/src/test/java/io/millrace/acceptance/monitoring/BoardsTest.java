@@ -8,8 +8,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Exclusive;
-import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.Linking;
 import io.millrace.acceptance.harness.LocalCluster;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
 import io.millrace.acceptance.monitoring.Board.Panel;
@@ -43,13 +44,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Exclusive
 class BoardsTest {
 
-  @AutoClose private static final LinkedNode SOURCE = new LinkedNode();
+  @AutoClose private static final NodeProcess SOURCE = Linking.node();
 
   @RegisterExtension
   static final LocalCluster CLUSTER =
       new LocalCluster(
           Suite.scratchDirectory("boards").resolve("nodes"),
-          "link.remote.source.bootstrap.servers=" + SOURCE.node.bootstrap());
+          "link.remote.source.bootstrap.servers=" + SOURCE.bootstrap());
 
   private static final long HOUR_MS = 3_600_000;
   private static final Pattern SAMPLE = Pattern.compile("(?m)^(\\w+)(?:\\{(.*)})? \\S+$");
@@ -65,7 +66,7 @@ class BoardsTest {
     prometheus =
         Prometheus.start(
             CLUSTER.nodes().stream().map(node -> node.path("metrics_port").asInt()).toList());
-    SOURCE.start();
+    SOURCE.serve();
     SOURCE.clients().topic("mirrored", 3);
     CLUSTER.millrace("link", "create", "source", "--execute");
     clients = new Clients(CLUSTER.bootstrap());

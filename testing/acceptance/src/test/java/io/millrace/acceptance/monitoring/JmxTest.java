@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Software;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +25,10 @@ import javax.management.MBeanAttributeInfo;
 import javax.management.MBeanInfo;
 import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
+import javax.management.remote.JMXConnector;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -34,8 +37,11 @@ import org.junit.jupiter.api.Test;
 /// and a remote client see them.
 @OnlyMillrace
 class JmxTest {
-  @AutoClose private static final JmxNode KAFKA = new JmxNode(Software.KAFKA);
-  @AutoClose private static final JmxNode MILLRACE = new JmxNode(Software.MILLRACE);
+  @AutoClose private static final NodeProcess KAFKA = NodeProcess.single(1);
+  @AutoClose private static final NodeProcess MILLRACE = NodeProcess.single(1);
+
+  private static JMXConnector kafkaJmx;
+  private static JMXConnector millraceJmx;
 
   /// MBeans that depend on a broker's internal requests and on retries, or belong to another test.
   private static final Pattern INCIDENTAL =
@@ -52,10 +58,18 @@ class JmxTest {
 
   @BeforeAll
   static void runTheLoad() throws IOException {
-    KAFKA.begin();
-    MILLRACE.begin();
-    MILLRACE.runLoad();
-    KAFKA.runLoad();
+    Jmx.start(KAFKA, Software.KAFKA);
+    Jmx.start(MILLRACE, Software.MILLRACE);
+    Jmx.runLoad(MILLRACE);
+    Jmx.runLoad(KAFKA);
+    kafkaJmx = Jmx.connect(KAFKA);
+    millraceJmx = Jmx.connect(MILLRACE);
+  }
+
+  @AfterAll
+  static void disconnect() throws IOException {
+    kafkaJmx.close();
+    millraceJmx.close();
   }
 
   @Test
@@ -63,8 +77,8 @@ class JmxTest {
     Await.untilAsserted(
         "the names are equal",
         () -> {
-          Set<String> ours = comparable(MILLRACE.scrape().keySet());
-          Set<String> kafkas = comparable(KAFKA.scrape().keySet());
+          Set<String> ours = comparable(Jmx.scrape(MILLRACE).keySet());
+          Set<String> kafkas = comparable(Jmx.scrape(KAFKA).keySet());
           assertThat(ours).hasSizeGreaterThan(5_000);
           assertThat(without(ours, kafkas)).as("unknown to Kafka").isEmpty();
 
@@ -93,7 +107,8 @@ class JmxTest {
       }
     }
     Set<ObjectName> families = new TreeSet<>();
-    for (ObjectName bean : KAFKA.connection().queryNames(new ObjectName("*kafka*:*"), null)) {
+    for (ObjectName bean :
+        kafkaJmx.getMBeanServerConnection().queryNames(new ObjectName("*kafka*:*"), null)) {
       String type = bean.getDomain() + ":type=" + bean.getKeyProperty("type");
       String name = bean.getKeyProperty("name");
       families.add(new ObjectName(name == null ? type : type + ",name=" + name));
@@ -163,8 +178,8 @@ class JmxTest {
     Await.untilAsserted(
         "the values agree",
         () -> {
-          Map<String, Double> kafkas = KAFKA.scrape();
-          Map<String, Double> ours = MILLRACE.scrape();
+          Map<String, Double> kafkas = Jmx.scrape(KAFKA);
+          Map<String, Double> ours = Jmx.scrape(MILLRACE);
           positive.forEach(
               name -> assertThat(ours.get(name)).as(name).isPositive().isEqualTo(kafkas.get(name)));
           for (Map<String, Double> values : List.of(kafkas, ours)) {
@@ -177,8 +192,8 @@ class JmxTest {
 
   @Test
   void classesAndTypesAreKafkas() throws Exception {
-    MBeanServerConnection ours = MILLRACE.connection();
-    MBeanServerConnection kafkas = KAFKA.connection();
+    MBeanServerConnection ours = millraceJmx.getMBeanServerConnection();
+    MBeanServerConnection kafkas = kafkaJmx.getMBeanServerConnection();
     Await.untilAsserted(
         "the types are equal",
         () -> {
@@ -199,7 +214,7 @@ class JmxTest {
 
   @Test
   void theMBeansOfATopicComeAndGo() throws Exception {
-    MBeanServerConnection server = MILLRACE.connection();
+    MBeanServerConnection server = millraceJmx.getMBeanServerConnection();
     String topic = MILLRACE.clients().topic("passing", 1);
     ObjectName all = new ObjectName("kafka.*:topic=" + topic + ",*");
     try (Producer<String, String> producer = MILLRACE.clients().producer()) {
@@ -215,7 +230,7 @@ class JmxTest {
 
   @Test
   void aClientWithoutAUserChangesNothing() throws Exception {
-    MBeanServerConnection server = MILLRACE.connection();
+    MBeanServerConnection server = millraceJmx.getMBeanServerConnection();
     var memory = new ObjectName("java.lang:type=Memory");
 
     assertThatThrownBy(() -> server.setAttribute(memory, new Attribute("Verbose", true)))

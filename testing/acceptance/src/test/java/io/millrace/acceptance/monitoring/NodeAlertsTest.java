@@ -6,9 +6,8 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.LinkedNode;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.Linking;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.SmallDisk;
 import io.millrace.acceptance.harness.Suite;
@@ -34,9 +33,9 @@ class NodeAlertsTest {
   @Test
   void aDiskFillsUp() throws IOException {
     try (SmallDisk disk = SmallDisk.ofMebibytes(64);
-        NodeInPlace node = new NodeInPlace(1).on(disk).with("metrics.listener", metrics);
+        NodeProcess node = NodeProcess.single(1).on(disk).with("metrics.listener", metrics);
         Alerts alerts = new Alerts(List.of(metricsPort))) {
-      String topic = node.start(Software.MILLRACE).clients().topic("large", 1);
+      String topic = node.serve().clients().topic("large", 1);
       alerts.awaitSilence();
       alerts.awaitCount("KafkaDiskFullSoon", 0);
 
@@ -54,8 +53,8 @@ class NodeAlertsTest {
   @Test
   void storageFailsAndALimitIsReached(@TempDir Path directory) throws IOException {
     Path store = directory.resolve("store");
-    try (NodeInPlace node =
-            new NodeInPlace(2)
+    try (NodeProcess node =
+            NodeProcess.single(2)
                 .with("metrics.listener", metrics)
                 .with("tier.store", store.toUri().toString())
                 .with("remote.log.manager.task.interval.ms", "500")
@@ -63,7 +62,7 @@ class NodeAlertsTest {
                 .with("group.share.max.size", "1")
                 .with("group.share.max.share.sessions", "1");
         Alerts alerts = new Alerts(List.of(metricsPort))) {
-      Clients clients = node.start(Software.MILLRACE).clients();
+      Clients clients = node.serve().clients();
       String plain = clients.topic("plain", 2);
       String tiered =
           clients.topic(
@@ -103,15 +102,15 @@ class NodeAlertsTest {
 
   @Test
   void theSourceOfALinkIsKilledDuringASwitch() throws IOException {
-    try (LinkedNode source = new LinkedNode();
-        LinkedNode mirror = new LinkedNode();
+    try (NodeProcess source = Linking.node();
+        NodeProcess mirror = Linking.node();
         Alerts alerts = new Alerts(List.of(metricsPort))) {
-      mirror.node.with("metrics.listener", metrics);
-      LinkedNode.startPair(source, mirror);
+      mirror.with("metrics.listener", metrics);
+      Linking.startPair(source, mirror);
       String topic = source.clients().topic("mirrored", 1);
       produce(source.clients(), topic, 0);
       // With a prefix the source stays writable, so a promotion waits for its open transaction.
-      mirror.execute("create dr --remote peer --prefix eu. --topics " + topic);
+      Linking.execute(mirror, "create dr --remote peer --prefix eu. --topics " + topic);
       alerts.awaitValue("min(millrace_link_state{state='MIRRORING'})", 1);
       alerts.awaitSilence();
 
@@ -121,12 +120,10 @@ class NodeAlertsTest {
         producer.beginTransaction();
         get(producer.send(new ProducerRecord<>(topic, "open")));
         Commands.run(
-            List.of(
-                ("link promote dr --execute --timeout 5 -b " + mirror.node.bootstrap())
-                    .split(" ")));
+            List.of(("link promote dr --execute --timeout 5 -b " + mirror.bootstrap()).split(" ")));
         alerts.await("KafkaLinkSwitchIncomplete");
 
-        source.node.kill();
+        source.kill();
         producer.close(Duration.ZERO);
       }
       alerts.await("KafkaLinkLagging", "KafkaLinkFailing");

@@ -3,8 +3,8 @@ package io.millrace.acceptance.parity;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.Suite;
-import io.millrace.acceptance.rolling.Software;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -87,7 +87,10 @@ final class Comparison {
     try {
       if (!cache.exists()) {
         Software plain = Software.kafka(ClassArchive.CLASS_PATH);
-        json.writeValue(cache, run(name, it -> ClassArchive.KAFKA.applyTo(plain.node(it)), ""));
+        Software archived =
+            (properties, options, jvmOptions) ->
+                ClassArchive.KAFKA.applyTo(plain.command(properties, options, jvmOptions));
+        json.writeValue(cache, run(name, archived, ""));
         ClassArchive.KAFKA.create();
       }
       kafka.add(count(name, json.readValue(cache, History.class)));
@@ -100,7 +103,7 @@ final class Comparison {
   private Counts runMillrace(int number) {
     String name = "millrace-" + number;
     String settings = System.getProperty("parity.settings", "").replace(';', '\n');
-    millrace.add(count(name, run(name, Software.CURRENT, settings)));
+    millrace.add(count(name, run(name, Software.MILLRACE, settings)));
     ClassArchive.CLIENTS.create();
     return millrace.getLast();
   }

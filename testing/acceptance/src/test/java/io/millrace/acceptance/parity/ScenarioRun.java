@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import io.millrace.acceptance.chaos.ProxiedCluster;
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.parity.Observation.Kind;
-import io.millrace.acceptance.rolling.Software;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

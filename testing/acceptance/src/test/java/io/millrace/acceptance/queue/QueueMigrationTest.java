@@ -2,9 +2,9 @@ package io.millrace.acceptance.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Software;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.junit.jupiter.api.Test;
@@ -14,20 +14,20 @@ import org.junit.jupiter.api.Test;
 class QueueMigrationTest {
   @Test
   void shareStateOpensInPlaceAndGoesBack() {
-    try (NodeInPlace node = new NodeInPlace(1)) {
+    try (NodeProcess node = NodeProcess.single(1)) {
       JobQueue.QUICK.forEach(node::with);
-      node.with("group.share.delivery.count.limit", "10").formattedByKafka().start(Software.KAFKA);
+      node.with("group.share.delivery.count.limit", "10").formattedByKafka().serve(Software.KAFKA);
       JobQueue queue = JobQueue.create(node.clients()).send("a", "b", "c", "d", "e");
       assertThat(acceptOnly(queue, "b")).containsExactly("a#1", "b#1", "c#1", "d#1", "e#1");
       node.stop();
 
-      node.start(Software.MILLRACE);
+      node.serve(Software.MILLRACE);
       queue.awaitLag(4);
       assertThat(acceptOnly(queue, "d")).containsExactly("a#2", "c#2", "d#2", "e#2");
       queue.set("share.retry.backoff.ms=1");
       node.stop();
 
-      node.start(Software.KAFKA);
+      node.serve(Software.KAFKA);
       assertThat(queue.accept(3)).containsExactlyInAnyOrder("a#3", "c#3", "e#3");
       queue.awaitLag(0);
     }

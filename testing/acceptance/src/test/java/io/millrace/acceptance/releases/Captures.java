@@ -9,6 +9,7 @@ import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ final class Captures implements AutoCloseable {
 
   private final Release release;
   private final Path worker = Suite.scratchDirectory("worker");
-  private final Cluster cluster = Cluster.ofOne();
+  private final TestCluster cluster = Stored.oneNode();
   private final DatabaseServer postgres;
   private final DatabaseServer mariaDb;
 
@@ -68,7 +69,7 @@ final class Captures implements AutoCloseable {
     postgres.restart("--wal_level=logical");
     mariaDb.restart("--log-bin=binlog", "--binlog-format=ROW");
     runScripts("schema");
-    cluster.start();
+    cluster.serve();
   }
 
   Recorded record() throws IOException {
@@ -112,7 +113,7 @@ final class Captures implements AutoCloseable {
   /// Has only the last record of each key, as after compaction.
   private StateTopic stateTopic(String name) {
     List<StateRecord> records = new ArrayList<>();
-    for (var record : cluster.read(name)) {
+    for (var record : Stored.read(cluster, name)) {
       String value =
           record
               .value()
@@ -212,7 +213,7 @@ final class Captures implements AutoCloseable {
       var records =
           await(
               "the changes are in " + topic,
-              () -> cluster.read(topic),
+              () -> Stored.read(cluster, topic),
               all -> all.size() >= snapshotRecords + count);
       changes.put(topic, records.stream().skip(snapshotRecords).map(Captures::text).toList());
     });
@@ -238,7 +239,7 @@ final class Captures implements AutoCloseable {
   }
 
   private String run(String line) {
-    return cluster.run(line, "--dir=" + worker);
+    return cluster.succeed(line, "--dir=" + worker);
   }
 
   @Override

@@ -10,13 +10,13 @@ import io.millrace.acceptance.harness.FreePorts;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.harness.TestCluster;
 import io.millrace.acceptance.migration.Contents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// The folder of a `cluster init`, with its profile, and the secure cluster that ran from it: two
@@ -33,17 +33,12 @@ final class InitializedCluster implements AutoCloseable {
 
   final Path root = Suite.scratchDirectory(NAME);
   final Path folder = root.resolve("prod");
-  final int basePort =
-      Stream.generate(() -> FreePorts.choose(PORTS))
-          .filter(ports -> ports.getLast() == ports.getFirst() + PORTS - 1)
-          .findFirst()
-          .orElseThrow()
-          .getFirst();
+  final int basePort = FreePorts.chooseRange(PORTS);
 
   private final Path profiles = root.resolve("profiles");
   private final Path state = root.resolve("state");
   private final Commands commands = new Commands(Map.of("XDG_CONFIG_HOME", profiles.toString()));
-  private final Map<Integer, Program.Running> nodes = new TreeMap<>();
+  private final TestCluster nodes = new TestCluster();
 
   /// Records a new cluster, which is killed while the repair of broker 2 is pending.
   void record(Release release) throws IOException {
@@ -91,17 +86,12 @@ final class InitializedCluster implements AutoCloseable {
   }
 
   void start() {
-    List.of(3, 1, 2).forEach(id -> nodes.put(id, startCommand(HOSTS.get(id - 1)).start()));
-    nodes.keySet().forEach(this::awaitReady);
+    List.of(3, 1, 2).forEach(id -> nodes.add(id).start(startCommand(HOSTS.get(id - 1))));
+    nodes.awaitReady();
   }
 
   void start(int id, String host) {
-    nodes.put(id, startCommand(host).start());
-    awaitReady(id);
-  }
-
-  private void awaitReady(int id) {
-    Await.until("node " + id + " is ready", nodes.get(id)::err, log -> log.contains("ready on"));
+    nodes.add(id).start(startCommand(host)).awaitReady();
   }
 
   Program startCommand(String host) {
@@ -110,10 +100,7 @@ final class InitializedCluster implements AutoCloseable {
   }
 
   void kill(int id) {
-    try (Program.Running node = nodes.remove(id)) {
-      node.handle().destroyForcibly();
-      node.awaitEnd(Await.PATIENCE);
-    }
+    nodes.node(id).kill();
   }
 
   /// Runs a command that must succeed, with the profile.
@@ -154,7 +141,7 @@ final class InitializedCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    List.copyOf(nodes.keySet()).forEach(this::kill);
+    nodes.close();
     commands.close();
     Suite.delete(root);
   }

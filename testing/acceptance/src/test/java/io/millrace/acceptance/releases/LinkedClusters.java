@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -33,23 +34,23 @@ final class LinkedClusters implements AutoCloseable {
           "verified",
           "error");
 
-  final Cluster east = cluster();
-  final Cluster west = cluster();
-  final Cluster witness = cluster();
+  final TestCluster east = cluster();
+  final TestCluster west = cluster();
+  final TestCluster witness = cluster();
 
   LinkedClusters() {
     connect(east, west);
     connect(west, east);
   }
 
-  private static Cluster cluster() {
-    return Cluster.ofOne()
+  private static TestCluster cluster() {
+    return Stored.oneNode()
         .with("link.sync.interval.ms", "200")
         .with("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
         .with("super.users", "User:ANONYMOUS");
   }
 
-  private void connect(Cluster local, Cluster peer) {
+  private void connect(TestCluster local, TestCluster peer) {
     local.with("link.remote.peer.bootstrap.servers", peer.node(1).bootstrap());
     local.with("link.remote.witness.bootstrap.servers", witness.node(1).bootstrap());
   }
@@ -58,7 +59,7 @@ final class LinkedClusters implements AutoCloseable {
   void record(Release release) throws IOException {
     List.of(east, west, witness)
         .forEach(cluster ->
-            cluster.with("log.flush.start.offset.checkpoint.interval.ms", "1000").asNew().start());
+            Stored.startNew(cluster.with("log.flush.start.offset.checkpoint.interval.ms", "1000")));
     var writing = new Writing(east.clients(), 1);
     for (String topic :
         List.of(
@@ -76,65 +77,65 @@ final class LinkedClusters implements AutoCloseable {
       writing.records(topic, 1, 0, 3);
     }
     writing.endedTransactions("mirroring");
-    east.run("group reset-offsets billing --topic mirroring --to-offset 2");
-    east.run("acl allow alice read topic mirroring");
-    east.run("quota set user alice producer_byte_rate=1234567");
+    east.succeed("group reset-offsets billing --topic mirroring --to-offset 2");
+    east.succeed("acl allow alice read topic mirroring");
+    east.succeed("quota set user alice producer_byte_rate=1234567");
 
     link("mirroring", " --acls --quotas --exclude-groups local-* --exclude-settings segment.ms");
     link("leased", " --witness witness");
-    west.run("link create prefixed --remote peer --topics prefixed --prefix east. --execute");
+    west.succeed("link create prefixed --remote peer --topics prefixed --prefix east. --execute");
     List.of("paused", "reversed", "promoted", "deleted", "healed", "unhealed")
         .forEach(name -> link(name, ""));
-    west.awaitOutput("group list", "billing");
-    west.awaitOutput("acl list", "alice");
-    west.awaitOutput("quota list", "alice");
+    west.awaitSuccess("group list", "billing");
+    west.awaitSuccess("acl list", "alice");
+    west.awaitSuccess("quota list", "alice");
 
     link("gapped", "");
-    west.run("link pause gapped --execute");
+    west.succeed("link pause gapped --execute");
     writing.records("gapped", 1, 3, 8);
-    east.run("topic trim gapped --to-offset 5 --execute");
-    west.run("link resume gapped --execute");
-    west.awaitOutput("link status gapped", "gap:");
-    Await.untilTrue("the rest is mirrored", () -> west.read("gapped").size() == 3);
-    west.awaitStoredStart("gapped 0 5");
+    east.succeed("topic trim gapped --to-offset 5 --execute");
+    west.succeed("link resume gapped --execute");
+    west.awaitSuccess("link status gapped", "gap:");
+    Await.untilTrue("the rest is mirrored", () -> Stored.read(west, "gapped").size() == 3);
+    Stored.awaitStoredStart(west, "gapped 0 5");
 
-    west.run("link reverse reversed --execute");
-    west.run("link promote promoted --execute");
-    west.run("link delete deleted --execute");
+    west.succeed("link reverse reversed --execute");
+    west.succeed("link promote promoted --execute");
+    west.succeed("link delete deleted --execute");
     for (String name : List.of("paused", "healed", "unhealed")) {
-      west.run("link pause " + name + " --execute");
+      west.succeed("link pause " + name + " --execute");
       writing.records(name, 1, 3, 5);
     }
-    west.run("link failover healed --execute");
+    west.succeed("link failover healed --execute");
     for (String name : List.of("reversed", "healed")) {
-      west.append(name);
+      Stored.append(west, name);
       awaitEqual(name);
     }
-    west.awaitOutput("link report healed", "healed.diverged");
+    west.awaitSuccess("link report healed", "healed.diverged");
 
     Files.write(release.file(SWITCHES), switches());
     save(release, EAST, east);
-    west.run("link failover unhealed --execute");
-    west.append("unhealed");
+    west.succeed("link failover unhealed --execute");
+    Stored.append(west, "unhealed");
     save(release, WEST, west);
     save(release, WITNESS, witness);
   }
 
   private void link(String name, String options) {
-    west.run("link create " + name + " --remote peer --execute --topics " + name + options);
+    west.succeed("link create " + name + " --remote peer --execute --topics " + name + options);
     awaitEqual(name);
   }
 
-  private static void save(Release release, String name, Cluster cluster) throws IOException {
+  private static void save(Release release, String name, TestCluster cluster) throws IOException {
     Files.write(release.file(name + ".txt"), status(cluster));
-    cluster.save(release, name, () -> cluster.node(1).kill());
+    Stored.save(cluster, release, name, () -> cluster.node(1).kill());
   }
 
   /// The stored part of each link's status, with the ledger's history and gaps, as lines
   /// `LINK/PATH=VALUE`.
-  static List<String> status(Cluster cluster) throws IOException {
+  static List<String> status(TestCluster cluster) throws IOException {
     List<String> lines = new ArrayList<>();
-    for (String json : cluster.run("link status --json").lines().toList()) {
+    for (String json : cluster.succeed("link status --json").lines().toList()) {
       JsonNode link = new ObjectMapper().readTree(json);
       Leaves.of(link.at("/link/name").asText(), link)
           .filter(line -> VOLATILE.stream().noneMatch(field -> line.contains("/" + field)))
@@ -147,7 +148,7 @@ final class LinkedClusters implements AutoCloseable {
   List<String> switches() throws IOException {
     List<String> lines = new ArrayList<>();
     for (String link : List.of("reversed", "healed")) {
-      JsonNode report = new ObjectMapper().readTree(west.run("link report --json", link));
+      JsonNode report = new ObjectMapper().readTree(west.succeed("link report --json", link));
       Leaves.of(link, report.path("switches")).forEach(lines::add);
     }
     return lines;
@@ -157,11 +158,14 @@ final class LinkedClusters implements AutoCloseable {
   void awaitEqual(String topic) {
     Await.untilAsserted(
         topic + " is mirrored",
-        () -> assertThat(west.read(topic)).isNotEmpty().hasToString(east.read(topic).toString()));
+        () ->
+            assertThat(Stored.read(west, topic))
+                .isNotEmpty()
+                .hasToString(Stored.read(east, topic).toString()));
   }
 
   @Override
   public void close() {
-    List.of(east, west, witness).forEach(Cluster::close);
+    List.of(east, west, witness).forEach(TestCluster::close);
   }
 }

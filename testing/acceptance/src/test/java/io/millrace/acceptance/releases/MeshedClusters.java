@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,8 +26,8 @@ final class MeshedClusters implements AutoCloseable {
   /// `shipping` committed offset 2 of it in `us`, and nothing since the switch.
   static final TopicPartition FENCED = new TopicPartition("us.orders", 0);
 
-  final Cluster eu = Cluster.ofOne().with("link.sync.interval.ms", "200");
-  final Cluster us = Cluster.ofOne().with("link.sync.interval.ms", "200");
+  final TestCluster eu = Stored.oneNode().with("link.sync.interval.ms", "200");
+  final TestCluster us = Stored.oneNode().with("link.sync.interval.ms", "200");
 
   private final Path profiles = Suite.scratchDirectory("profiles");
   private final Commands commands = new Commands(Map.of("XDG_CONFIG_HOME", profiles.toString()));
@@ -41,7 +42,7 @@ final class MeshedClusters implements AutoCloseable {
   void record(Release release) throws IOException {
     Map.of("eu.orders", eu, "us.orders", us)
         .forEach((topic, cluster) -> {
-          var writing = new Writing(cluster.asNew().start().clients(), 1);
+          var writing = new Writing(Stored.startNew(cluster).clients(), 1);
           writing.topic(topic, 1);
           writing.records(topic, 1, 0, 3);
         });
@@ -49,14 +50,14 @@ final class MeshedClusters implements AutoCloseable {
     eu.clients().commit("billing", ORDERS, 2);
     eu.clients().commit("search", ORDERS, 1);
     us.clients().commit("shipping", FENCED, 2);
-    eu.run("topic alter eu.orders --partitions 2 --execute");
+    eu.succeed("topic alter eu.orders --partitions 2 --execute");
     awaitEqual("eu.orders");
     awaitEqual("us.orders");
-    eu.run("link reverse us --execute");
+    eu.succeed("link reverse us --execute");
     Await.untilTrue(
         "the worker's offsets are copied", () -> us.clients().committed("billing").size() == 2);
-    eu.save(release, EU, () -> eu.node(1).kill());
-    us.save(release, US, () -> us.node(1).kill());
+    Stored.save(eu, release, EU, () -> eu.node(1).kill());
+    Stored.save(us, release, US, () -> us.node(1).kill());
   }
 
   /// Runs a command that must succeed, with a profile for each region.
@@ -68,12 +69,15 @@ final class MeshedClusters implements AutoCloseable {
   void awaitEqual(String topic) {
     Await.untilAsserted(
         topic + " is mirrored",
-        () -> assertThat(us.read(topic)).isNotEmpty().hasToString(eu.read(topic).toString()));
+        () ->
+            assertThat(Stored.read(us, topic))
+                .isNotEmpty()
+                .hasToString(Stored.read(eu, topic).toString()));
   }
 
   @Override
   public void close() {
-    List.of(eu, us).forEach(Cluster::close);
+    List.of(eu, us).forEach(TestCluster::close);
     commands.close();
     Suite.delete(profiles);
   }

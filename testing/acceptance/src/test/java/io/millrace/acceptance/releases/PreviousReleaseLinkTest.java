@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.Commands;
-import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.Linking;
 import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Software;
+import io.millrace.acceptance.harness.TestCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -26,69 +24,64 @@ import org.junit.jupiter.params.provider.MethodSource;
 @OnlyMillrace
 class PreviousReleaseLinkTest {
   private static final Release WITHOUT_LINKS = Release.of("8f32e8e5");
-  private static final String SOURCE_ID = "MkU3OEVBNTcwNTJENDM2Qg";
 
   @TempDir private static Path directory;
-  @AutoClose private final Clients source = new Clients(freeAddress());
 
   @AutoClose
-  private final LinkedNode mirror = new LinkedNode().withRemote("old", source.bootstrap());
+  private final TestCluster old =
+      TestCluster.combined(1, "PLAINTEXT", "CONTROLLER").staticQuorum("CONTROLLER");
+
+  private final Clients source = old.clients();
+
+  @AutoClose
+  private final NodeProcess mirror = Linking.node().withRemote("old", source.bootstrap());
 
   @Test
   void aReleaseWithoutLinksCanBeASourceButNotPartOfAMirror() throws IOException {
     String store = "file:" + directory.resolve("bucket");
-    try (var _ = startSource(WITHOUT_LINKS, "tier.store=" + store)) {
-      mirror
-          .node
-          .with("controller.quorum.voters", "1@" + mirror.node.controller())
-          .with("tier.store", store);
-      mirror.start();
-      String topic = source.topic("orders", 1);
-      assertThat(write(source, topic)).isZero();
-      assertRefused("create old", "same tier.store");
+    old.with("tier.store", store).start(software(WITHOUT_LINKS));
+    mirror.with("controller.quorum.voters", "1@" + mirror.controller()).with("tier.store", store);
+    mirror.serve();
+    String topic = source.topic("orders", 1);
+    assertThat(write(source, topic)).isZero();
+    assertRefused("create old", "same tier.store");
 
-      mirror.execute("create old --exclude-settings remote.storage.enable");
-      mirror.awaitOutput("link status old", topic);
-      assertRefused("reverse old", "a release before 0.3");
+    Linking.execute(mirror, "create old --exclude-settings remote.storage.enable");
+    mirror.awaitOutput("link status old", topic);
+    assertRefused("reverse old", "a release before 0.3");
 
-      try (var _ = startBroker()) {
-        Await.until("the refusal", mirror.node::output, it -> it.contains("Broker 2 cannot join"));
-      }
-      mirror.execute("promote old");
-      assertThat(write(mirror.clients(), topic)).isOne();
+    try (var _ = startBroker()) {
+      Await.until("the refusal", mirror::output, it -> it.contains("Broker 2 cannot join"));
+    }
+    Linking.execute(mirror, "promote old");
+    assertThat(write(mirror.clients(), topic)).isOne();
 
-      try (var _ = startBroker()) {
-        mirror.awaitOutput("link status old", "nodes [2]");
-        assertRefused("create second --remote old", "nodes [2]");
-      }
+    try (var _ = startBroker()) {
+      mirror.awaitOutput("link status old", "nodes [2]");
+      assertRefused("create second --remote old", "nodes [2]");
     }
   }
 
   @ParameterizedTest
   @MethodSource("io.millrace.acceptance.releases.StoredLinksTest#releases")
   void aReleaseWithLinksSwitchesInBothDirections(Release release) throws IOException {
-    try (var _ =
-        startSource(
-            release,
-            "link.remote.new.bootstrap.servers=" + mirror.node.bootstrap(),
-            "offsets.topic.replication.factor=1")) {
-      mirror.start();
-      String topic = source.topic("orders", 1);
-      assertThat(write(source, topic)).isZero();
-      mirror.execute("create old");
-      mirror.awaitOutput("link status old", topic);
+    old.node(1)
+        .withRemote("new", mirror.bootstrap())
+        .with("offsets.topic.replication.factor", 1)
+        .start(software(release));
+    mirror.serve();
+    String topic = source.topic("orders", 1);
+    assertThat(write(source, topic)).isZero();
+    Linking.execute(mirror, "create old");
+    mirror.awaitOutput("link status old", topic);
 
-      mirror.execute("reverse old");
-      assertThat(write(mirror.clients(), topic)).isOne();
-      Await.untilTrue("the release mirrors", () -> source.readAll(topic).size() == 2);
+    Linking.execute(mirror, "reverse old");
+    assertThat(write(mirror.clients(), topic)).isOne();
+    Await.untilTrue("the release mirrors", () -> source.readAll(topic).size() == 2);
 
-      Commands.run(
-              List.of(
-                  "link", "reverse", "old", "--execute", "--timeout=60", "-b", source.bootstrap()))
-          .expectSuccess();
-      assertThat(write(source, topic)).isEqualTo(2);
-      Await.untilTrue("today's build mirrors", () -> mirror.clients().readAll(topic).size() == 3);
-    }
+    Linking.execute(old, "reverse old");
+    assertThat(write(source, topic)).isEqualTo(2);
+    Await.untilTrue("today's build mirrors", () -> mirror.clients().readAll(topic).size() == 3);
   }
 
   private void assertRefused(String change, String reason) {
@@ -103,49 +96,17 @@ class PreviousReleaseLinkTest {
     }
   }
 
-  private Program.Running startSource(Release release, String... settings) throws IOException {
-    String controller = freeAddress();
-    return start(
-        release,
-        1,
-        SOURCE_ID,
-        controller,
-        "process.roles=broker,controller",
-        "listeners=PLAINTEXT://" + source.bootstrap() + ",CONTROLLER://" + controller,
-        String.join("\n", settings));
+  private NodeProcess startBroker() throws IOException {
+    return NodeProcess.temporary()
+        .with("node.id", 2)
+        .with("process.roles", "broker")
+        .with("controller.quorum.voters", "1@" + mirror.controller())
+        .listeners("PLAINTEXT")
+        .startedWith("--cluster-id", get(mirror.clients().admin().describeCluster().clusterId()))
+        .start(software(WITHOUT_LINKS));
   }
 
-  private Program.Running startBroker() throws IOException {
-    return start(
-        WITHOUT_LINKS,
-        2,
-        get(mirror.clients().admin().describeCluster().clusterId()),
-        mirror.node.controller(),
-        "process.roles=broker",
-        "listeners=PLAINTEXT://" + freeAddress());
-  }
-
-  private static Program.Running start(
-      Release release, int id, String clusterId, String controller, String... settings)
-      throws IOException {
-    Path properties =
-        new NodeProcess(Files.createTempDirectory(directory, "node"))
-            .with("node.id", id)
-            .with("controller.quorum.voters", "1@" + controller)
-            .with(String.join("\n", settings))
-            .writeProperties();
-    return Program.ofJava(
-            ReleaseBuild.classPath(release),
-            "io.millrace.cli.Main",
-            "start",
-            "-c",
-            properties.toString(),
-            "--cluster-id",
-            clusterId)
-        .start();
-  }
-
-  private static String freeAddress() {
-    return "127.0.0.1:" + FreePorts.chooseOne();
+  private static Software software(Release release) throws IOException {
+    return Software.millrace(ReleaseBuild.classPath(release));
   }
 }

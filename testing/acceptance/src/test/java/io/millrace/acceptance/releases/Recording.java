@@ -6,10 +6,10 @@ import io.millrace.acceptance.ecosystem.DatabaseServer;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.Millrace;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
+import io.millrace.acceptance.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,12 +79,11 @@ class Recording {
   /// A node with everything, killed.
   @Test
   void oneNode() throws IOException {
-    try (Cluster cluster =
-            Cluster.ofOne()
-                .with("log.cleaner.backoff.ms", "100")
-                .with("log.flush.start.offset.checkpoint.interval.ms", "100")
-                .asNew()
-                .start();
+    try (TestCluster cluster =
+            Stored.startNew(
+                Stored.oneNode()
+                    .with("log.cleaner.backoff.ms", "100")
+                    .with("log.flush.start.offset.checkpoint.interval.ms", "100"));
         Writing writing = new Writing(cluster.clients(), 1)) {
       for (String codec : List.of("none", "gzip", "snappy", "lz4", "zstd")) {
         writing.topic("codec-" + codec, 2);
@@ -116,11 +115,11 @@ class Recording {
       writing.openTransaction("to-commit", "open");
       writing.openTransaction("to-abort", "open");
       writing.records("open", 1, 3, 6);
-      cluster.save(release, "one-node", () -> cluster.node(1).kill());
+      Stored.save(cluster, release, "one-node", () -> cluster.node(1).kill());
     }
   }
 
-  private static void compacted(Cluster cluster, Writing writing) throws IOException {
+  private static void compacted(TestCluster cluster, Writing writing) throws IOException {
     writing.topic(
         "compacted",
         1,
@@ -141,16 +140,16 @@ class Recording {
         size -> size <= 7);
   }
 
-  private static void trimmed(Cluster cluster, Writing writing) {
+  private static void trimmed(TestCluster cluster, Writing writing) {
     writing.topic("trimmed", 1);
     writing.records("trimmed", 1, 0, 10);
     TopicPartition partition = new TopicPartition("trimmed", 0);
     cluster.clients().trim(partition, 4);
-    cluster.awaitStoredStart("trimmed 0 4");
+    Stored.awaitStoredStart(cluster, "trimmed 0 4");
   }
 
   /// A group of the streams protocol (KIP-1071), with a changelog.
-  private static void streams(Cluster cluster) {
+  private static void streams(TestCluster cluster) {
     Path state = Suite.scratchDirectory("streams");
     Properties properties = new Properties();
     properties.put("application.id", "streams");
@@ -188,24 +187,25 @@ class Recording {
   /// more records.
   @Test
   void threeNodes() throws IOException {
-    try (Cluster cluster = Cluster.ofThree().asNew().start();
+    try (TestCluster cluster = Stored.startNew(Stored.threeNodes());
         Writing writing = new Writing(cluster.clients(), 3)) {
       writing.topic("replicated", 3);
       writing.records("replicated", 3, 0, 12);
       writing.group("classic", "classic", "replicated");
       writing.group("consumer", "consumer", "replicated");
-      NodeInPlace third = cluster.node(3);
+      NodeProcess third = cluster.node(3);
       third.kill();
       writing.records("replicated", 3, 12, 18, "compression.type", "zstd", "linger.ms", 50);
-      third.begin(Software.MILLRACE);
-      third.awaitAnswer(3);
+      third.start();
+      third.awaitBrokers(3);
       writing.records("replicated", 3, 18, 24);
       writing.topic("open", 1);
       writing.openTransaction("to-commit", "open");
       writing.openTransaction("to-abort", "open");
       cluster.node(2).kill();
       writing.records("replicated", 3, 24, 30, "compression.type", "lz4", "linger.ms", 50);
-      cluster.save(
+      Stored.save(
+          cluster,
           release,
           "three-nodes",
           () -> {
@@ -217,17 +217,17 @@ class Recording {
 
   @Test
   void powerCut() throws IOException {
-    try (FormatTwoNode node = new FormatTwoNode(release)) {
-      long durableBytes = node.write();
-      node.cluster().save(release, FormatTwoNode.NAME, () -> node.cutPower(durableBytes));
-      Archive.pack(List.of(node.store()), release.file("store.zip"));
+    try (TestCluster cluster = PowerCut.cluster()) {
+      long durableBytes = PowerCut.write(cluster, release);
+      Stored.save(cluster, release, PowerCut.NAME, () -> PowerCut.cutPower(cluster, durableBytes));
+      Archive.pack(List.of(Stored.store(cluster)), release.file("store.zip"));
     }
   }
 
   @Test
   void recovery() throws IOException {
-    try (var node = new RecoveryNode(release)) {
-      node.record();
+    try (TestCluster cluster = RecoveryData.cluster(release)) {
+      RecoveryData.record(cluster, release);
     }
   }
 
@@ -254,9 +254,10 @@ class Recording {
 
   @Test
   void regionalQueue() throws IOException {
-    try (Cluster cluster = RegionalQueue.cluster("eu", "us", "ap").asNew().start()) {
+    try (TestCluster cluster = Stored.startNew(RegionalQueue.cluster("eu", "us", "ap"))) {
       RegionalQueue.write(cluster);
-      cluster.save(
+      Stored.save(
+          cluster,
           release,
           RegionalQueue.NAME,
           () -> List.of(3, 2, 1).forEach(id -> cluster.node(id).kill()));
@@ -265,7 +266,7 @@ class Recording {
 
   @Test
   void throttledMove() throws IOException {
-    try (Cluster cluster = Cluster.ofThree().asNew().start()) {
+    try (TestCluster cluster = Stored.startNew(Stored.threeNodes())) {
       ThrottledMove.write(cluster);
       List.of(3, 2, 1).forEach(id -> cluster.node(id).kill());
       Archive.pack(cluster.logDirs(), release.file(ThrottledMove.NAME + ".zip"));

@@ -4,6 +4,7 @@ import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.TestCluster;
 import io.millrace.acceptance.queue.JobQueue;
 import java.time.Duration;
 import java.util.List;
@@ -23,9 +24,9 @@ final class RegionalQueue {
   }
 
   /// @param regions of the nodes 1 to 3
-  static Cluster cluster(String... regions) {
-    Cluster cluster =
-        Cluster.ofThree().with("share.coordinator.state.topic.replication.factor", "3");
+  static TestCluster cluster(String... regions) {
+    TestCluster cluster =
+        Stored.threeNodes().with("share.coordinator.state.topic.replication.factor", "3");
     JobQueue.QUICK.forEach(cluster::with);
     for (int id = 1; id <= regions.length; id++) {
       cluster.node(id).with("broker.rack", regions[id - 1] + "/zone-" + id);
@@ -33,17 +34,17 @@ final class RegionalQueue {
     return cluster;
   }
 
-  static JobQueue queue(Cluster cluster) {
+  static JobQueue queue(TestCluster cluster) {
     return new JobQueue(cluster.clients(), "jobs", "workers");
   }
 
   /// Of six jobs, 0, 2 and 5 are accepted, 3 is a dead letter, and 1 and 4 were delivered once.
-  static void write(Cluster cluster) {
+  static void write(TestCluster cluster) {
     var writing = new Writing(cluster.clients(), 3);
     writing.topic("jobs", 1, "min.insync.racks", "2", "preferred.leader.region", "us");
     writing.topic("dlq.jobs", 1, "errors.deadletterqueue.group.enable", "true");
-    cluster.run("config set broker default preferred.leader.region=eu");
-    cluster.run(
+    cluster.succeed("config set broker default preferred.leader.region=eu");
+    cluster.succeed(
         "config set group workers share.auto.offset.reset=earliest share.retry.backoff.ms=100"
             + " errors.deadletterqueue.topic.name=dlq.jobs errors.deadletterqueue.copy.record.enable=true");
     writing.records("jobs", 1, 0, 6, "linger.ms", 10_000);
@@ -60,10 +61,10 @@ final class RegionalQueue {
       }
       worker.commitSync();
     }
-    Await.untilTrue("the letter is stored", () -> cluster.read("dlq.jobs").size() == 1);
+    Await.untilTrue("the letter is stored", () -> Stored.read(cluster, "dlq.jobs").size() == 1);
   }
 
-  static void awaitLeader(Cluster cluster, int id) {
+  static void awaitLeader(TestCluster cluster, int id) {
     Admin admin = cluster.clients().admin();
     Await.until(
         "node " + id + " leads",

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.rolling.Pipeline;
-import io.millrace.acceptance.rolling.RollingCluster;
-import io.millrace.acceptance.rolling.Software;
+import io.millrace.acceptance.rolling.RollingUpgrade;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -30,28 +30,30 @@ class RollingUpgradeTest {
   @MethodSource("io.millrace.acceptance.releases.Release#all")
   void upgradesAndRollsBackUnderLoad(Release release) throws IOException {
     Software previous = Software.millrace(ReleaseBuild.classPath(release));
-    try (var cluster = RollingCluster.combined(previous);
+    try (var cluster = RollingUpgrade.combined().start(previous);
         var load = new Pipeline(cluster)) {
-      cluster.stop(1);
+      RollingUpgrade.stop(cluster, 1);
       Program.Ended second =
           Await.until(
               "a controller is active",
-              () -> cluster.safeToStop(2),
+              () -> cluster.run(List.of("health", "--safe-to-stop", "2")),
               it -> it.out().contains("voters"));
       assertThat(second.exitCode()).isOne();
       assertThat(second.out()).contains("NOT safe", "2 of 3 voters", "partition");
-      cluster.start(1, Software.CURRENT);
-      load.roll(List.of(2), Software.CURRENT);
+      RollingUpgrade.start(cluster, 1, Software.MILLRACE);
+      load.roll(List.of(2), Software.MILLRACE);
       if (release.supportsRegions()) {
-        Await.untilAsserted("region settings are accepted", cluster::validateMinInSyncRacks);
+        Await.untilAsserted(
+            "region settings are accepted", () -> RollingUpgrade.validateMinInSyncRacks(cluster));
       } else {
-        assertThatThrownBy(cluster::validateMinInSyncRacks)
+        assertThatThrownBy(() -> RollingUpgrade.validateMinInSyncRacks(cluster))
             .isInstanceOf(InvalidConfigurationException.class);
       }
-      load.roll(List.of(3), Software.CURRENT);
-      Await.untilAsserted("region settings are accepted", cluster::validateMinInSyncRacks);
+      load.roll(List.of(3), Software.MILLRACE);
+      Await.untilAsserted(
+          "region settings are accepted", () -> RollingUpgrade.validateMinInSyncRacks(cluster));
 
-      load.roll(RollingCluster.BROKERS, previous);
+      load.roll(RollingUpgrade.BROKERS, previous);
 
       load.verify();
     }

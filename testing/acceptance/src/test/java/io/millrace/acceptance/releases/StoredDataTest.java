@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.TestCluster;
 import io.millrace.acceptance.migration.Contents;
 import io.millrace.acceptance.wire.Connection;
 import java.io.IOException;
@@ -32,8 +33,8 @@ class StoredDataTest {
   @ParameterizedTest
   @MethodSource("io.millrace.acceptance.releases.Release#all")
   void oneNodeServesWhatItHeldAndEndsItsTransactions(Release release) throws IOException {
-    try (Cluster cluster = Cluster.ofOne()) {
-      cluster.open(release, "one-node");
+    try (TestCluster cluster = Stored.oneNode()) {
+      Stored.open(cluster, release, "one-node");
       endsTransactions(cluster);
       goesOn(cluster, "codec-zstd", "segments", "compacted", "trimmed");
     }
@@ -47,8 +48,8 @@ class StoredDataTest {
   @ParameterizedTest
   @MethodSource("io.millrace.acceptance.releases.Release#earlier")
   void threeNodesServeWhatTheyHeldAndAgree(Release release) throws IOException {
-    try (Cluster cluster = Cluster.ofThree()) {
-      cluster.open(release, "three-nodes");
+    try (TestCluster cluster = Stored.threeNodes()) {
+      Stored.open(cluster, release, "three-nodes");
       Await.until(
           "all replicas are in sync",
           () -> cluster.clients().describe("replicated").partitions(),
@@ -60,38 +61,37 @@ class StoredDataTest {
   }
 
   @ParameterizedTest
-  @MethodSource("io.millrace.acceptance.releases.FormatTwoNode#releases")
+  @MethodSource("io.millrace.acceptance.releases.PowerCut#releases")
   void journalStoreUsersAclsAndQuotasOutlastAPowerCut(Release release) throws IOException {
-    try (FormatTwoNode node = new FormatTwoNode(release)) {
-      Archive.unpack(release.file("store.zip"), List.of(node.store()));
-      node.encrypting().open(release, FormatTwoNode.NAME);
+    try (TestCluster cluster = PowerCut.cluster()) {
+      Archive.unpack(release.file("store.zip"), List.of(Stored.store(cluster)));
+      Stored.open(PowerCut.encrypting(cluster, release), release, PowerCut.NAME);
 
-      try (Clients alice = node.alice()) {
+      try (Clients alice = PowerCut.alice(cluster, release)) {
         assertThat(get(alice.admin().listTopics().names())).containsExactly("plain");
       }
-      assertThat(node.cluster().run("quota list --json")).contains("alice", "1234567");
-      goesOn(node.cluster(), "synced", "plain", "encrypted");
+      assertThat(cluster.succeed("quota list --json")).contains("alice", "1234567");
+      goesOn(cluster, "synced", "plain", "encrypted");
     }
   }
 
   @ParameterizedTest
-  @MethodSource("io.millrace.acceptance.releases.FormatTwoNode#releases")
+  @MethodSource("io.millrace.acceptance.releases.PowerCut#releases")
   void aNewClusterRestoresTheStore(Release release) throws IOException {
-    try (FormatTwoNode node = new FormatTwoNode(release)) {
-      Archive.unpack(release.file("store.zip"), List.of(node.store()));
-      Cluster cluster = node.encrypting().with("log.cleaner.backoff.ms", "3600000").start();
+    try (TestCluster cluster = PowerCut.cluster()) {
+      Archive.unpack(release.file("store.zip"), List.of(Stored.store(cluster)));
+      PowerCut.encrypting(cluster, release).with("log.cleaner.backoff.ms", "3600000").serve();
 
-      node.cluster()
-          .run(
-              "tier restore --execute",
-              "--store",
-              node.store().toUri().toString(),
-              "--set",
-              "tier.encryption.key.file=" + node.keys());
+      cluster.succeed(
+          "tier restore --execute",
+          "--store",
+          Stored.store(cluster).toUri().toString(),
+          "--set",
+          "tier.encryption.key.file=" + PowerCut.keys(release));
 
       SortedMap<String, List<String>> restored = Contents.of(cluster.clients());
-      SortedMap<String, List<String>> written = release.contents(FormatTwoNode.NAME);
-      for (String topic : FormatTwoNode.TIERED) {
+      SortedMap<String, List<String>> written = release.contents(PowerCut.NAME);
+      for (String topic : PowerCut.TIERED) {
         for (String heading : List.of("records " + topic, "committed offsets " + topic)) {
           // The active segment, with two records at most, was only local.
           List<String> all = written.get(heading);
@@ -108,11 +108,11 @@ class StoredDataTest {
   @MethodSource("io.millrace.acceptance.releases.RegionalQueue#releases")
   void regionSettingsApplyAndOnlyUnfinishedJobsAreDelivered(Release release) throws IOException {
     // The preferred region is now that of another node.
-    try (Cluster cluster =
+    try (TestCluster cluster =
         RegionalQueue.cluster("eu", "ap", "us").with("leader.return.delay.ms", "0")) {
-      cluster.open(release, RegionalQueue.NAME);
+      Stored.open(cluster, release, RegionalQueue.NAME);
       RegionalQueue.awaitLeader(cluster, 3);
-      cluster.run("topic send-back dlq.jobs --execute");
+      cluster.succeed("topic send-back dlq.jobs --execute");
 
       assertThat(RegionalQueue.queue(cluster).accept(3))
           .containsExactlyInAnyOrder("value 1 of 6#2", "value 4 of 6#2", "value 3 of 6#1");
@@ -122,18 +122,18 @@ class StoredDataTest {
   @ParameterizedTest
   @MethodSource("io.millrace.acceptance.releases.ThrottledMove#releases")
   void aStoredThrottleAppliesUntilItsReassignmentCompletes(Release release) throws IOException {
-    try (Cluster cluster = Cluster.ofThree()) {
+    try (TestCluster cluster = Stored.threeNodes()) {
       Archive.unpack(release.file(ThrottledMove.NAME + ".zip"), cluster.logDirs());
-      assertThat(cluster.start().read("moving")).hasSize(ThrottledMove.RECORDS);
-      assertThat(cluster.run("config describe topic moving")).contains("0:2:1024");
+      assertThat(Stored.read(cluster.serve(), "moving")).hasSize(ThrottledMove.RECORDS);
+      assertThat(cluster.succeed("config describe topic moving")).contains("0:2:1024");
 
-      cluster.run("partition move moving:0 --from 1 --to 2 --throttle 1GB --execute");
+      cluster.succeed("partition move moving:0 --from 1 --to 2 --throttle 1GB --execute");
 
       Await.until(
           "the throttle is removed",
-          () -> cluster.run("config describe topic moving"),
+          () -> cluster.succeed("config describe topic moving"),
           settings -> !settings.contains(ThrottledMove.SETTING));
-      assertThat(cluster.read("moving"))
+      assertThat(Stored.read(cluster, "moving"))
           .hasSize(ThrottledMove.RECORDS)
           .allMatch(record -> record.value().equals(ThrottledMove.VALUE));
     }
@@ -141,7 +141,7 @@ class StoredDataTest {
 
   /// One is committed as its producer would have done, the other aborted by the producer's
   /// successor.
-  private static void endsTransactions(Cluster cluster) throws IOException {
+  private static void endsTransactions(TestCluster cluster) throws IOException {
     Clients clients = cluster.clients();
     TransactionDescription open =
         get(clients.admin().describeTransactions(List.of("to-commit")).description("to-commit"));
@@ -185,10 +185,10 @@ class StoredDataTest {
     return offsets;
   }
 
-  private static void goesOn(Cluster cluster, String... topics) {
+  private static void goesOn(TestCluster cluster, String... topics) {
     for (String topic : topics) {
       int before = cluster.clients().readAll(topic).size();
-      cluster.append(topic);
+      Stored.append(cluster, topic);
       assertThat(cluster.clients().readAll(topic)).as(topic).hasSize(before + 2);
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -20,8 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @OnlyMillrace
 class StoredLinksTest {
   @AutoClose private final LinkedClusters clusters = new LinkedClusters();
-  private final Cluster east = clusters.east;
-  private final Cluster west = clusters.west;
+  private final TestCluster east = clusters.east;
+  private final TestCluster west = clusters.west;
 
   static Stream<Release> releases() {
     return Release.having(LinkedClusters.WEST + ".zip");
@@ -32,8 +33,8 @@ class StoredLinksTest {
   void everyLinkKeepsItsStateAndContinues(Release release) throws IOException {
     // Each is compared while the other is down, because healing starts when they meet.
     open(release, LinkedClusters.WEST, west);
-    assertThat(west.run("acl list")).contains("alice");
-    assertThat(west.run("quota list")).contains("1234567");
+    assertThat(west.succeed("acl list")).contains("alice");
+    assertThat(west.succeed("quota list")).contains("1234567");
     assertReadOnly(
         west,
         PolicyViolationException.class,
@@ -47,7 +48,7 @@ class StoredLinksTest {
     assertReadOnly(east, NotEnoughReplicasException.class, "leased", "promoted");
     assertReadOnly(east, PolicyViolationException.class, "reversed", "healed");
     open(release, LinkedClusters.WITNESS, clusters.witness);
-    west.start();
+    west.serve();
 
     mirrorsContinue();
     divergedRecordsAreReported();
@@ -59,20 +60,21 @@ class StoredLinksTest {
   }
 
   private void mirrorsContinue() {
-    assertThat(west.read("paused")).hasSize(3);
-    west.run("link resume paused --execute");
+    assertThat(Stored.read(west, "paused")).hasSize(3);
+    west.succeed("link resume paused --execute");
     assertMirrored(east, "mirroring", "leased", "paused");
     assertMirrored(west, "reversed", "healed", "unhealed");
-    east.append("prefixed");
+    Stored.append(east, "prefixed");
     Await.untilAsserted(
-        "the prefixed mirror follows", () -> assertThat(west.read("east.prefixed")).hasSize(5));
-    west.append("promoted");
+        "the prefixed mirror follows",
+        () -> assertThat(Stored.read(west, "east.prefixed")).hasSize(5));
+    Stored.append(west, "promoted");
   }
 
   private void divergedRecordsAreReported() {
     for (String link : List.of("healed", "unhealed")) {
-      west.awaitOutput("link report " + link, link + ".diverged");
-      assertThat(east.read(link + ".diverged"))
+      west.awaitSuccess("link report " + link, link + ".diverged");
+      assertThat(Stored.read(east, link + ".diverged"))
           .extracting(ConsumerRecord::value)
           .containsExactly("value 3 of 5", "value 4 of 5");
     }
@@ -82,7 +84,7 @@ class StoredLinksTest {
     assertThat(Files.readAllLines(release.file(LinkedClusters.SWITCHES)))
         .isNotEmpty()
         .isSubsetOf(clusters.switches());
-    west.run("link resume gapped --accept loses-records --execute");
+    west.succeed("link resume gapped --accept loses-records --execute");
     assertThat(LinkedClusters.status(west))
         .contains(
             "gapped/gaps/0/from_offset=3",
@@ -92,39 +94,41 @@ class StoredLinksTest {
 
   /// A link removes only the ACLs and quotas that it has stored as its own copies.
   private void copiesFollowTheSource() {
-    east.run("acl remove alice --execute");
-    east.run("quota delete user alice");
+    east.succeed("acl remove alice --execute");
+    east.succeed("quota delete user alice");
     Await.untilAsserted(
         "the copies are removed",
-        () -> assertThat(west.run("acl list") + west.run("quota list")).doesNotContain("alice"));
+        () ->
+            assertThat(west.succeed("acl list") + west.succeed("quota list"))
+                .doesNotContain("alice"));
   }
 
   private void switchesComplete() {
-    west.awaitOutput("link status mirroring", "whole transactions");
-    west.run("link failover mirroring --execute");
-    assertThat(west.read("mirroring")).as("without the aborted transaction").hasSize(9);
-    west.run("link reverse leased --execute");
+    west.awaitSuccess("link status mirroring", "whole transactions");
+    west.succeed("link failover mirroring --execute");
+    assertThat(Stored.read(west, "mirroring")).as("without the aborted transaction").hasSize(9);
+    west.succeed("link reverse leased --execute");
     assertMirrored(west, "mirroring", "leased");
-    west.run("link failover deleted --execute");
-    west.append("deleted");
+    west.succeed("link failover deleted --execute");
+    Stored.append(west, "deleted");
   }
 
-  private void assertMirrored(Cluster primary, String... topics) {
+  private void assertMirrored(TestCluster primary, String... topics) {
     for (String topic : topics) {
-      primary.append(topic);
+      Stored.append(primary, topic);
       clusters.awaitEqual(topic);
     }
   }
 
-  private static void open(Release release, String name, Cluster cluster) throws IOException {
-    cluster.open(release, name);
+  private static void open(Release release, String name, TestCluster cluster) throws IOException {
+    Stored.open(cluster, release, name);
     List<String> recorded = Files.readAllLines(release.file(name + ".txt"));
     Await.untilAsserted(
         "the links of " + name + " are loaded",
         () -> assertThat(recorded).isSubsetOf(LinkedClusters.status(cluster)));
   }
 
-  private static void assertReadOnly(Cluster cluster, Class<?> error, String... topics) {
+  private static void assertReadOnly(TestCluster cluster, Class<?> error, String... topics) {
     try (var producer = cluster.clients().producer("enable.idempotence", false, "retries", 0)) {
       for (String topic : topics) {
         assertThatThrownBy(() -> Writing.send(producer, topic, 1, 0, 1), topic).isInstanceOf(error);

@@ -31,10 +31,10 @@ class StoredMeshTest {
   @ParameterizedTest
   @MethodSource("releases")
   void ownersWorkersAndInitialOffsetsAreKept(Release release) throws IOException {
-    mesh.us.open(release, MeshedClusters.US);
-    mesh.eu.open(release, MeshedClusters.EU);
+    Stored.open(mesh.us, release, MeshedClusters.US);
+    Stored.open(mesh.eu, release, MeshedClusters.EU);
     for (String topic : new String[] {"eu.orders", "us.orders"}) {
-      mesh.eu.append(topic);
+      Stored.append(mesh.eu, topic);
       mesh.awaitEqual(topic);
     }
     if (release.contents(MeshedClusters.EU).containsKey("group shipping")) {
@@ -42,7 +42,7 @@ class StoredMeshTest {
     }
     mesh.eu.clients().commit("billing", ORDERS, 4);
 
-    mesh.us.run("link reverse eu --execute");
+    mesh.us.succeed("link reverse eu --execute");
 
     Await.untilAsserted(
         "the worker's offsets move with the topic",
@@ -53,9 +53,9 @@ class StoredMeshTest {
           assertThat(offsets.get(ADDED).offset()).isZero();
         });
     assertThat(mesh.us.clients().committed("search")).isEmpty();
-    mesh.us.append("eu.orders");
+    Stored.append(mesh.us, "eu.orders");
     mesh.awaitEqual("eu.orders");
-    assertThat(mesh.eu.read("eu.orders")).hasSize(7);
+    assertThat(Stored.read(mesh.eu, "eu.orders")).hasSize(7);
   }
 
   /// The first transaction may have read its input before the switch.

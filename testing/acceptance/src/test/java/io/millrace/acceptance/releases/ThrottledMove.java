@@ -1,5 +1,6 @@
 package io.millrace.acceptance.releases;
 
+import io.millrace.acceptance.harness.TestCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -19,13 +20,13 @@ final class ThrottledMove {
     return Release.having(NAME + ".zip");
   }
 
-  static void write(Cluster cluster) {
+  static void write(TestCluster cluster) {
     var topic = new NewTopic("moving", Map.of(0, List.of(1)));
     cluster.clients().create(topic);
     cluster.clients().produceSingly(RECORDS, _ -> new ProducerRecord<>("moving", VALUE));
     // During the move, the ISR is below its minimum, so a lost high watermark would not advance.
-    cluster.awaitCheckpoint("replication-offset-checkpoint", "moving 0 " + RECORDS);
-    cluster.run("partition move moving:0 --from 1 --to 2 --throttle 1024 --no-wait --execute");
-    cluster.awaitOutput("config describe topic moving", "0:2:1024");
+    Stored.awaitCheckpoint(cluster, "replication-offset-checkpoint", "moving 0 " + RECORDS);
+    cluster.succeed("partition move moving:0 --from 1 --to 2 --throttle 1024 --no-wait --execute");
+    cluster.awaitSuccess("config describe topic moving", "0:2:1024");
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Software;
+import io.millrace.acceptance.harness.TestCluster;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -24,7 +26,7 @@ import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
-/// Continuous load on a [RollingCluster]. An idempotent producer writes numbers, and a consumer
+/// Continuous load during a [RollingUpgrade]. An idempotent producer writes numbers, and a consumer
 /// group copies them to another topic in transactions. Every fifth transaction is aborted.
 public final class Pipeline implements AutoCloseable {
 
@@ -32,9 +34,9 @@ public final class Pipeline implements AutoCloseable {
   private static final String OUTPUT = "output";
   private static final int PARTITIONS = 3;
   private static final int BATCH = 30;
-  private static final int TIMEOUT_MS = (int) RollingCluster.PATIENCE.toMillis();
+  private static final int TIMEOUT_MS = (int) RollingUpgrade.PATIENCE.toMillis();
 
-  private final RollingCluster cluster;
+  private final TestCluster cluster;
   private final Producer<String, String> source;
   private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
   private final AtomicInteger acknowledged = new AtomicInteger();
@@ -48,9 +50,9 @@ public final class Pipeline implements AutoCloseable {
   private boolean beganOnCurrent;
 
   /// Returns when the first records have been copied.
-  public Pipeline(RollingCluster cluster) {
+  public Pipeline(TestCluster cluster) {
     this.cluster = cluster;
-    cluster.awaitInSync();
+    RollingUpgrade.awaitInSync(cluster);
     var topics =
         Stream.of(INPUT, OUTPUT).map(name -> new NewTopic(name, PARTITIONS, (short) 3)).toList();
     Clients.get(cluster.clients().admin().createTopics(topics).all());
@@ -63,8 +65,8 @@ public final class Pipeline implements AutoCloseable {
   /// Replaces the nodes in turn, and requires progress after each.
   public void roll(List<Integer> nodes, Software software) {
     for (int id : nodes) {
-      cluster.stop(id);
-      cluster.start(id, software);
+      RollingUpgrade.stop(cluster, id);
+      RollingUpgrade.start(cluster, id, software);
       awaitProgress();
       System.out.println("replaced node " + id + " after " + copied + " records");
     }
@@ -89,7 +91,7 @@ public final class Pipeline implements AutoCloseable {
         // Kafka and earlier releases can fail a transaction when a leader moves: a replaced
         // coordinator responds from its old state, or a new leader has lost the verification.
         // An application then starts again. Records must still be copied exactly once.
-        if ((beganOnCurrent && cluster.hasOnlyCurrentBrokers()) || !isStaleState(e)) {
+        if ((beganOnCurrent && hasOnlyCurrentBrokers()) || !isStaleState(e)) {
           throw e;
         }
         System.out.println("copying again after " + e);
@@ -128,7 +130,7 @@ public final class Pipeline implements AutoCloseable {
         if (records.isEmpty()) {
           continue;
         }
-        beganOnCurrent = cluster.hasOnlyCurrentBrokers();
+        beganOnCurrent = hasOnlyCurrentBrokers();
         producer.beginTransaction();
         records.forEach(
             it -> producer.send(new ProducerRecord<>(OUTPUT, it.partition(), null, it.value())));
@@ -155,7 +157,7 @@ public final class Pipeline implements AutoCloseable {
   private void awaitCopied(int count) {
     Await.until(
         count + " records are copied",
-        RollingCluster.PATIENCE,
+        RollingUpgrade.PATIENCE,
         copied::get,
         now -> now >= count || producing.isDone() || copying.isDone());
     Stream.of(producing, copying).filter(Future::isDone).forEach(Clients::get);
@@ -192,5 +194,10 @@ public final class Pipeline implements AutoCloseable {
     threads.shutdownNow();
     source.close(Duration.ZERO);
     threads.close();
+  }
+
+  private boolean hasOnlyCurrentBrokers() {
+    return RollingUpgrade.BROKERS.stream()
+        .allMatch(id -> cluster.node(id).software() == Software.MILLRACE);
   }
 }

@@ -96,7 +96,7 @@ class ClusterTokenTest {
     }
 
     int killed = controller();
-    cluster.node(killed).running().handle().destroyForcibly();
+    cluster.node(killed).kill();
     int next = killed % NODES + 1;
     int other = next % NODES + 1;
     Await.untilTrue("another node leads the controllers", () -> controller() != killed);

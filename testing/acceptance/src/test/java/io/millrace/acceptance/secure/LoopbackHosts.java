@@ -7,7 +7,6 @@ import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Stream;
 
 /// Runs the manual's commands for clusters of `cluster init`. The host `hN` is the loopback address
 /// `127.0.0.1N`, and the functions `push` and `restart` act on a directory and a process.
@@ -41,12 +40,7 @@ final class LoopbackHosts implements AutoCloseable {
       """;
 
   private final Path directory = Suite.scratchDirectory("hosts");
-  private final int port =
-      Stream.generate(() -> FreePorts.choose(PORTS))
-          .filter(ports -> ports.getLast() == ports.getFirst() + PORTS - 1)
-          .findFirst()
-          .orElseThrow()
-          .getFirst();
+  private final int port = FreePorts.chooseRange(PORTS);
 
   /// @return the standard output
   String run(String script) {

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.LinkedNode;
+import io.millrace.acceptance.harness.NodeProcess;
+import io.millrace.acceptance.harness.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +42,8 @@ final class SoakLoad implements AutoCloseable {
   /// Steps that threw. The load continues, because the samples stay useful.
   final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
-  private final SoakCluster cluster;
-  private final LinkedNode source;
+  private final TestCluster cluster;
+  private final NodeProcess source;
   private final Clients shop;
   private final ScheduledExecutorService writers = Executors.newScheduledThreadPool(5);
   private final ScheduledExecutorService readers = Executors.newScheduledThreadPool(3);
@@ -51,10 +52,10 @@ final class SoakLoad implements AutoCloseable {
   /// `topic/number` of the records that were sent and have not arrived yet.
   private final Set<String> undelivered = ConcurrentHashMap.newKeySet();
 
-  SoakLoad(SoakCluster cluster, LinkedNode source) {
+  SoakLoad(TestCluster cluster, Clients shop, NodeProcess source) {
     this.cluster = cluster;
     this.source = source;
-    this.shop = closeLater(cluster.clients("shop"));
+    this.shop = closeLater(shop);
   }
 
   void start() {

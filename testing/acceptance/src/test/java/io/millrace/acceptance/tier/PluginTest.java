@@ -1,8 +1,8 @@
 package io.millrace.acceptance.tier;
 
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.Suite;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PluginTest {
   @Test
   void eachReadsWhatTheOtherHasTiered(@TempDir Path remote) {
-    try (NodeInPlace node = new NodeInPlace(1)) {
+    try (NodeProcess node = NodeProcess.single(1)) {
       TieredTopic.QUICK.stream()
           .map(line -> line.split("="))
           .forEach(pair -> node.with(pair[0], pair[1]));
@@ -31,7 +31,7 @@ class PluginTest {
           .with("rlmm.config.remote.log.metadata.topic.replication.factor", "1")
           .with("rlmm.config.remote.log.metadata.topic.min.isr", "1")
           .formattedByKafka()
-          .start(Software.KAFKA);
+          .serve(Software.KAFKA);
       TieredTopic topic = new TieredTopic(node.clients(), 1);
 
       for (Software next : List.of(Software.MILLRACE, Software.KAFKA)) {
@@ -39,7 +39,7 @@ class PluginTest {
         topic.write();
         topic.awaitOffloaded();
         node.stop();
-        node.start(next);
+        node.serve(next);
         topic.assertReadable();
       }
     }

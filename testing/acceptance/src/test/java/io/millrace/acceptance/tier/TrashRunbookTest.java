@@ -7,9 +7,9 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.LocalCluster;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,8 +82,8 @@ class TrashRunbookTest {
   @Test
   void kafkaOpensADirectoryWithATrashAndLeavesItIntact() {
     try (var node =
-        new NodeInPlace(1).with("auto.create.topics.enable", "false").formattedByKafka()) {
-      node.start(Software.MILLRACE);
+        NodeProcess.single(1).with("auto.create.topics.enable", "false").formattedByKafka()) {
+      node.serve(Software.MILLRACE);
       String topic = node.clients().topic("deleted", 1);
       try (var producer = node.clients().producer()) {
         get(producer.send(new ProducerRecord<>(topic, "kept")));
@@ -91,9 +91,9 @@ class TrashRunbookTest {
       get(node.clients().admin().deleteTopics(List.of(topic)).all());
       node.stop();
 
-      node.start(Software.KAFKA).stop();
+      node.serve(Software.KAFKA).stop();
 
-      node.start(Software.MILLRACE);
+      node.serve(Software.MILLRACE);
       Commands.run(List.of("trash", "restore", topic, "--execute", "-b", node.bootstrap()))
           .expectSuccess();
       assertThat(node.clients().readAll(topic)).map(ConsumerRecord::value).containsExactly("kept");

@@ -1,7 +1,7 @@
 package io.millrace.acceptance.wire;
 
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.server.rights.AskedCluster;
 import io.millrace.server.rights.RightsTable.Listener;
 import java.io.IOException;
@@ -26,7 +26,7 @@ final class RightsNode extends AskedCluster {
 
   private static final String HOME = "127.0.0.1";
 
-  private final NodeInPlace node = new NodeInPlace(1);
+  private final NodeProcess node = NodeProcess.single(1);
   private final Software software;
   private final Map<String, String> addresses = new HashMap<>();
 
@@ -39,7 +39,7 @@ final class RightsNode extends AskedCluster {
     node.with("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
         .with("allow.everyone.if.no.acl.found", "true")
         .formattedByKafka()
-        .start(software);
+        .serve(software);
   }
 
   /// What the client that lacks these rights is called.

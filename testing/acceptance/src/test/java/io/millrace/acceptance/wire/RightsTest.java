@@ -3,7 +3,7 @@ package io.millrace.acceptance.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.Suite;
 import io.millrace.server.rights.RightsTable;
 import io.millrace.server.rights.RightsTable.Listener;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.Suite;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -156,9 +156,9 @@ class TlsParityTest {
 
   private static Map<String, Boolean> outcomes(Software software) throws IOException {
     Map<String, Boolean> outcomes = new LinkedHashMap<>();
-    try (NodeInPlace node = new NodeInPlace(1)) {
+    try (NodeProcess node = NodeProcess.single(1)) {
       List<Integer> ports = FreePorts.choose(LISTENERS.size());
-      configure(node, ports).formattedByKafka().start(software);
+      configure(node, ports).formattedByKafka().serve(software);
       for (int i = 0; i < LISTENERS.size(); i++) {
         List<String> rows = LISTENERS.get(i);
         for (String row : rows.subList(1, rows.size())) {
@@ -176,7 +176,7 @@ class TlsParityTest {
     return outcomes;
   }
 
-  private static NodeInPlace configure(NodeInPlace node, List<Integer> ports) {
+  private static NodeProcess configure(NodeProcess node, List<Integer> ports) {
     StringBuilder listeners = new StringBuilder("PLAINTEXT://" + node.bootstrap());
     StringBuilder protocols = new StringBuilder("PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
     for (int i = 0; i < LISTENERS.size(); i++) {

@@ -39,7 +39,7 @@ final class MeteredNode implements AutoCloseable {
   }
 
   private static final String LOOP = "loop-1-";
-  private static final String COUNTERS = "call-counts";
+  static final String COUNTERS = "call-counts";
   private static final int SAMPLES = 24;
   private static final int RUNS_PER_SAMPLE = 8;
 
@@ -48,17 +48,6 @@ final class MeteredNode implements AutoCloseable {
   private final ThreadMXBean threads;
   private final long[] loopIds;
   private final List<Path> loopTasks;
-
-  static void start(NodeProcess node, int loops, String library) throws IOException {
-    Path counters = Files.createDirectories(node.directory()).resolve(COUNTERS);
-    Files.write(counters, new byte[4 * Long.BYTES]);
-    // Without escape analysis, allocations do not depend on what is compiled.
-    node.jvmOptions(
-        "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms64m -Xmx1200m"
-            + " -Djava.rmi.server.hostname=127.0.0.1 -XX:ActiveProcessorCount="
-            + (loops + 1));
-    node.start(node.command().with("LD_PRELOAD", library).with("CALL_COUNTS", counters.toString()));
-  }
 
   @SuppressWarnings("BanJNDI") // The address is that of the test's own node.
   MeteredNode(NodeProcess node) throws IOException, AttachNotSupportedException {

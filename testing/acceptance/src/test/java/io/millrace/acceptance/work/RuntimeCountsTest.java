@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.PreloadLibrary;
 import io.millrace.acceptance.harness.Program;
@@ -15,6 +16,7 @@ import io.millrace.acceptance.harness.Suite;
 import io.millrace.acceptance.harness.TestCluster;
 import io.millrace.acceptance.work.MeteredNode.Count;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -68,9 +70,9 @@ class RuntimeCountsTest {
             """
                 .formatted(STORE, PASSWORD));
     for (int id = 1; id <= 3; id++) {
-      MeteredNode.start(CLUSTER.node(id), LOOPS.get(id - 1), library);
+      startMetered(CLUSTER.node(id), LOOPS.get(id - 1), library);
     }
-    CLUSTER.node(1).awaitBrokers(3, Await.PATIENCE.multipliedBy(3));
+    CLUSTER.node(1).awaitBrokers(3);
     CLUSTER.awaitReady();
   }
 
@@ -170,5 +172,17 @@ class RuntimeCountsTest {
       consumer.close();
       clients.close();
     }
+  }
+
+  private static void startMetered(NodeProcess node, int loops, String library) throws IOException {
+    Path counters = Files.createDirectories(node.directory()).resolve(MeteredNode.COUNTERS);
+    Files.write(counters, new byte[4 * Long.BYTES]);
+    // Without escape analysis, allocations do not depend on what is compiled.
+    node.jvmOptions(
+        "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms64m -Xmx1200m"
+            + " -Djava.rmi.server.hostname=127.0.0.1 -XX:ActiveProcessorCount="
+            + (loops + 1));
+    node.wrappedBy(it -> it.with("LD_PRELOAD", library).with("CALL_COUNTS", counters.toString()))
+        .start();
   }
 }

@@ -1,10 +1,8 @@
 package io.millrace.acceptance.hostile;
 
-import io.millrace.acceptance.harness.Await;
-import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.Millrace;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.acceptance.harness.NodeProcess;
-import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,28 +13,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 
-/// A node in the foreground (`millrace start`) with the launcher's flags, a small heap and little
-/// direct memory. The test knows its process, and what that used at most.
-final class SmallNode implements AutoCloseable {
+/// Configures a node with a small heap and little direct memory, and checks how it fares.
+final class LittleMemory {
   /// For the whole process: heap, direct memory, code, classes, threads, native libraries.
   private static final long MOST_KB = 512 * 1024;
 
   private static final String MEMORY = "-Xmx128m -XX:MaxDirectMemorySize=64m";
 
-  private final NodeProcess node = new NodeProcess(Suite.scratchDirectory("small-node"));
-  private final Clients clients = new Clients(bootstrap());
+  private LittleMemory() {}
 
   /// A node whose id no random request names.
-  SmallNode() {
-    this("", "");
-  }
-
+  ///
   /// @param listeners that it has besides, each after a comma
   /// @param settings further lines of its properties
-  SmallNode(String listeners, String settings) {
-    node.with(
+  static NodeProcess node(String listeners, String settings) {
+    var node = NodeProcess.temporary().jvmOptions(MEMORY);
+    return node.with(
         """
         node.id=1701001
         controller.quorum.voters=1701001@127.0.0.1:%2$d
@@ -50,72 +43,33 @@ final class SmallNode implements AutoCloseable {
         log.cleaner.backoff.ms=500
         %5$s
         """
-            .formatted(port(), node.port("CONTROLLER"), node.port("METRICS"), listeners, settings));
+            .formatted(
+                node.port("PLAINTEXT"),
+                node.port("CONTROLLER"),
+                node.port("METRICS"),
+                listeners,
+                settings));
   }
 
-  /// Starts it, for the first time or again, and waits until it serves.
-  SmallNode start() {
-    node.jvmOptions(MEMORY).start();
-    try (Admin admin = Millrace.admin(bootstrap())) {
-      Await.untilTrue(
-          "the node serves",
-          () -> {
-            mustLive();
-            return !Clients.get(admin.describeCluster().nodes()).isEmpty();
-          });
-    }
-    return this;
-  }
-
-  /// Starts it unless it runs: a test that ended it has failed already.
-  void ensureRunning() {
-    if (!node.isAlive()) {
-      start();
-    }
-  }
-
-  String bootstrap() {
-    return "127.0.0.1:" + port();
-  }
-
-  int port() {
-    return node.port("PLAINTEXT");
-  }
-
-  URI metrics() {
+  static URI metrics(NodeProcess node) {
     return URI.create("http://127.0.0.1:" + node.port("METRICS") + "/metrics");
   }
 
-  Clients clients() {
-    return clients;
-  }
-
   /// Fails unless the process that was started still runs, within its memory and without a fault.
-  void mustBeWell() {
-    mustLive();
-    long faults = faults();
+  static void mustBeWell(NodeProcess node) {
+    assertThat(node.isAlive()).as(() -> "the node runs:\n" + node.output()).isTrue();
+    long faults = faults(node);
     if (faults != 0) {
-      throw new AssertionError(faults + " faults in handlers:\n" + errors());
+      throw new AssertionError(faults + " faults in handlers:\n" + errors(node));
     }
-    long peakKb = peakKb();
+    long peakKb = peakKb(node);
     if (peakKb > MOST_KB) {
       throw new AssertionError("the process used " + peakKb / 1024 + " MB");
     }
   }
 
-  /// What it has logged.
-  String log() {
-    return node.output();
-  }
-
-  private void mustLive() {
-    if (!node.running().isAlive()) {
-      throw new AssertionError("the node ended:\n" + node.running().out() + errors());
-    }
-  }
-
   /// What it logged as errors, each with the beginning of its stack.
-  private String errors() {
+  private static String errors(NodeProcess node) {
     List<String> lines = node.running().err().lines().toList();
     return IntStream.range(0, lines.size())
         .filter(i -> lines.get(i).contains(" ERROR "))
@@ -124,9 +78,9 @@ final class SmallNode implements AutoCloseable {
         .collect(Collectors.joining("\n"));
   }
 
-  private long faults() {
+  private static long faults(NodeProcess node) {
     String name = "millrace_handler_faults_total ";
-    try (InputStream in = metrics().toURL().openStream()) {
+    try (InputStream in = metrics(node).toURL().openStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .filter(line -> line.startsWith(name))
@@ -139,7 +93,7 @@ final class SmallNode implements AutoCloseable {
   }
 
   /// The most memory that the process has had resident.
-  long peakKb() {
+  static long peakKb(NodeProcess node) {
     Path status = Path.of("/proc", Long.toString(node.running().handle().pid()), "status");
     try {
       return Files.readAllLines(status).stream()
@@ -150,17 +104,5 @@ final class SmallNode implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /// Ends it with SIGTERM.
-  void stop() {
-    node.stop();
-  }
-
-  @Override
-  public void close() {
-    clients.close();
-    node.close();
-    Suite.delete(node.directory());
   }
 }

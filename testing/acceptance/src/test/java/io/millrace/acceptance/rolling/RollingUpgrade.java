@@ -1,24 +1,15 @@
 package io.millrace.acceptance.rolling;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.NodeProcess;
-import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.TestCluster;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -27,10 +18,9 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// Three brokers and three voters whose software is replaced node by node, as in
-/// `docs/operate/upgrade.md`. Each node keeps its properties file, ports and directory.
-public final class RollingCluster implements AutoCloseable {
-
+/// The steps of `docs/operate/upgrade.md`, on three brokers and three voters. Each node keeps its
+/// properties file, ports and directory.
+public final class RollingUpgrade {
   public static final List<Integer> BROKERS = List.of(1, 2, 3);
   static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -59,19 +49,11 @@ public final class RollingCluster implements AutoCloseable {
       """
           .formatted(LOGIN);
 
-  private final TestCluster cluster = new TestCluster();
-  private final Set<Integer> started = new TreeSet<>();
-  private final Set<Integer> current = ConcurrentHashMap.newKeySet();
-  private final List<Integer> voters;
-  private final Clients clients;
+  private RollingUpgrade() {}
 
-  private RollingCluster(
-      Software software,
-      List<Integer> voters,
-      String nodeSecurity,
-      Map<String, Object> clientSecurity)
-      throws IOException {
-    this.voters = voters;
+  private static TestCluster configure(
+      List<Integer> voters, String nodeSecurity, Map<String, Object> clientSecurity) {
+    var cluster = new TestCluster();
     for (int id = 1; id <= voters.getLast(); id++) {
       String roles =
           !BROKERS.contains(id)
@@ -82,27 +64,23 @@ public final class RollingCluster implements AutoCloseable {
           .with("process.roles", roles)
           .listeners(roles.toUpperCase(Locale.ROOT).split(","));
     }
-    cluster.staticQuorum("CONTROLLER").with(COMMON + nodeSecurity);
-    clients = new Clients(cluster.bootstrap("BROKER"), clientSecurity);
-    Files.write(
-        cluster.directory().resolve("client.properties"),
-        clientSecurity.entrySet().stream().map(Object::toString).toList());
-    cluster.nodes().forEach(node -> launch(node.id(), software));
+    return cluster
+        .staticQuorum("CONTROLLER")
+        .with(COMMON + nodeSecurity)
+        .connect("BROKER", clientSecurity);
   }
 
-  /// Starts three combined nodes without authentication.
-  public static RollingCluster combined(Software software) throws IOException {
-    return new RollingCluster(
-        software,
+  /// Three combined nodes without authentication.
+  public static TestCluster combined() {
+    return configure(
         BROKERS,
         "listener.security.protocol.map=BROKER:PLAINTEXT,CONTROLLER:PLAINTEXT\n",
         Map.of());
   }
 
-  /// Starts three brokers and three controllers, with SASL and an authorizer.
-  public static RollingCluster separateWithSasl(Software software) throws IOException {
-    return new RollingCluster(
-        software,
+  /// Three brokers and three controllers, with SASL and an authorizer.
+  public static TestCluster separateWithSasl() {
+    return configure(
         List.of(4, 5, 6),
         SASL,
         Map.of(
@@ -114,82 +92,63 @@ public final class RollingCluster implements AutoCloseable {
             LOGIN));
   }
 
-  private void launch(int id, Software software) {
-    if (software == Software.CURRENT) {
-      current.add(id);
-    } else {
-      current.remove(id);
-    }
-    cluster.node(id).start(software.node(cluster.node(id).writeProperties()));
-    started.add(id);
-  }
-
-  /// Whether all brokers run the distribution under test. Any thread.
-  boolean hasOnlyCurrentBrokers() {
-    return current.containsAll(BROKERS);
-  }
-
-  public Clients clients() {
-    return clients;
-  }
-
-  public List<Integer> voters() {
-    return voters;
+  public static List<Integer> voters(TestCluster cluster) {
+    return cluster.nodes("controller").stream().map(NodeProcess::id).toList();
   }
 
   /// Stops a node as soon as `health --safe-to-stop` allows it.
-  public void stop(int id) {
-    safeToStop(id, "--wait", "120").expectSuccess();
-    started.remove(id);
-    cluster.node(id).running().terminate().awaitEnd(PATIENCE);
-    cluster.node(id).close();
+  public static void stop(TestCluster cluster, int id) {
+    cluster.run(List.of("health", "--safe-to-stop", "" + id, "--wait", "120")).expectSuccess();
+    cluster.node(id).stop(PATIENCE);
   }
 
   /// Starts a stopped node, and waits until it has caught up.
-  public void start(int id, Software software) {
+  public static void start(TestCluster cluster, int id, Software software) {
     long startedMs = System.currentTimeMillis();
-    launch(id, software);
-    if (voters.contains(id)) {
+    cluster.node(id).start(software);
+    if (voters(cluster).contains(id)) {
       await(
+          cluster,
           "voter " + id + " fetches",
           () ->
-              clients.admin().describeMetadataQuorum().quorumInfo().get().voters().stream()
+              cluster
+                  .clients()
+                  .admin()
+                  .describeMetadataQuorum()
+                  .quorumInfo()
+                  .get()
+                  .voters()
+                  .stream()
                   .anyMatch(it ->
                       it.replicaId() == id && it.lastFetchTimestamp().orElse(0) > startedMs + 500));
     }
-    awaitInSync();
+    awaitInSync(cluster);
     // Otherwise the last broker to be replaced would never lead.
-    clients.admin().electLeaders(ElectionType.PREFERRED, null);
-  }
-
-  public Program.Ended safeToStop(int id, String... options) {
-    List<String> words = new ArrayList<>(List.of("health", "--safe-to-stop", Integer.toString(id)));
-    words.addAll(List.of("-b", clients.bootstrap()));
-    words.addAll(
-        List.of("--command-config", cluster.directory().resolve("client.properties").toString()));
-    words.addAll(List.of(options));
-    return Commands.run(words);
+    cluster.clients().admin().electLeaders(ElectionType.PREFERRED, null);
   }
 
   /// Asks the controller whether `min.insync.racks` could be set now, and throws its refusal.
-  public void validateMinInSyncRacks() {
+  public static void validateMinInSyncRacks(TestCluster cluster) {
     var change =
         new AlterConfigOp(new ConfigEntry("min.insync.racks", "2"), AlterConfigOp.OpType.SET);
     var topic = new ConfigResource(ConfigResource.Type.TOPIC, Pipeline.INPUT);
     Clients.get(
-        clients
+        cluster
+            .clients()
             .admin()
             .incrementalAlterConfigs(
                 Map.of(topic, List.of(change)), new AlterConfigsOptions().validateOnly(true))
             .all());
   }
 
-  void awaitInSync() {
-    Admin admin = clients.admin();
+  static void awaitInSync(TestCluster cluster) {
+    Admin admin = cluster.clients().admin();
     await(
+        cluster,
         "all brokers have joined",
         () -> admin.describeCluster().nodes().get().size() == BROKERS.size());
     await(
+        cluster,
         "all replicas are in sync",
         () -> {
           var names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
@@ -199,24 +158,15 @@ public final class RollingCluster implements AutoCloseable {
         });
   }
 
-  private void await(String what, Callable<Boolean> condition) {
+  private static void await(TestCluster cluster, String what, Callable<Boolean> condition) {
     Await.until(
         what,
         PATIENCE,
         Duration.ofMillis(250),
         () -> {
-          for (int id : started) {
-            NodeProcess node = cluster.node(id);
-            assertThat(node.isAlive()).as(() -> "node " + id + " runs: " + node.output()).isTrue();
-          }
+          cluster.nodes().forEach(NodeProcess::assertNotCrashed);
           return condition.call();
         },
         holds -> holds);
-  }
-
-  @Override
-  public void close() {
-    clients.close();
-    cluster.close();
   }
 }

@@ -6,9 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.NodeInPlace;
-import io.millrace.acceptance.harness.NodeInPlace.Software;
+import io.millrace.acceptance.harness.NodeProcess;
+import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import javax.management.MBeanServerConnection;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
@@ -33,10 +31,9 @@ import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.jspecify.annotations.Nullable;
 
-/// A node with the Prometheus JMX exporter as its agent, and a JMX port.
-final class JmxNode implements AutoCloseable {
+/// Gives a node the Prometheus JMX exporter and a JMX port, and reads its MBeans through both.
+final class Jmx {
   private static final String NAME = "measured";
   private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule";
 
@@ -52,24 +49,14 @@ final class JmxNode implements AutoCloseable {
 
   private static final Pattern SAMPLE = Pattern.compile("(?m)^mbean\\{name=\"(.*)\"} (\\S+)$");
 
-  private final Software software;
-  private final NodeInPlace node = new NodeInPlace(1);
-  private final Path directory = Suite.scratchDirectory("jmx");
-  private final int exporterPort = FreePorts.chooseOne();
-  private final int jmxPort = FreePorts.chooseOne();
-  private final int saslPort = FreePorts.chooseOne();
-  private @Nullable JMXConnector connector;
-  private @Nullable Producer<String, String> transactional;
+  private Jmx() {}
 
-  JmxNode(Software software) {
-    this.software = software;
-  }
-
-  void begin() throws IOException {
+  /// Starts the node, and does not wait.
+  static void start(NodeProcess node, Software software) throws IOException {
     Path agent = Suite.target().resolve("clients/jmx-exporter/jmx_prometheus_javaagent-1.0.1.jar");
-    Path rules = Files.writeString(directory.resolve("rules.yml"), RULES);
+    Path rules = Files.writeString(node.directory().resolve("rules.yml"), RULES);
     String remote = " -Dcom.sun.management.jmxremote.";
-    String listeners = "PLAINTEXT://" + node.bootstrap() + ",SASL://127.0.0.1:" + saslPort;
+    String listeners = "PLAINTEXT://" + node.bootstrap() + ",SASL://" + node.address("SASL");
     node.with("listeners", listeners + ",CONTROLLER://" + node.controller())
         .with("advertised.listeners", listeners)
         .with(
@@ -81,18 +68,19 @@ final class JmxNode implements AutoCloseable {
         // Kafka updates RetentionSizeInPercent only when it checks retention.
         .with("log.initial.task.delay.ms", "1000")
         .with("log.retention.check.interval.ms", "1000")
-        .withJvmOptions(
+        .jvmOptions(
             "-XX:TieredStopAtLevel=1 -Djava.rmi.server.hostname=127.0.0.1"
-                + " -javaagent:%s=127.0.0.1:%s:%s".formatted(agent, exporterPort, rules)
+                + " -javaagent:%s=127.0.0.1:%s:%s".formatted(agent, node.port("EXPORTER"), rules)
                 + String.join(remote, "", "host=127.0.0.1", "authenticate=false", "ssl=false")
-                + String.join(remote, "", "port=" + jmxPort, "rmi.port=" + jmxPort))
+                + String.join(
+                    remote, "", "port=" + node.port("JMX"), "rmi.port=" + node.port("JMX")))
         .formattedByKafka()
-        .begin(software);
+        .start(software);
   }
 
   /// Records, a rejected batch, a late transaction, a commit and a wrong password.
-  void runLoad() {
-    Clients clients = node.awaitAnswer().clients();
+  static void runLoad(NodeProcess node) {
+    Clients clients = node.awaitBrokers(1).clients();
     var configs = Map.of("max.message.bytes", "1000", "retention.bytes", "100000");
     clients.create(new NewTopic(NAME, 1, (short) 1).configs(configs));
     var client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, NAME));
@@ -113,35 +101,34 @@ final class JmxNode implements AutoCloseable {
       consumer.commitSync(
           Map.of(new TopicPartition(NAME, 0), new OffsetAndMetadata(50)), Await.PATIENCE);
     }
-    transactional = clients.producer("transactional.id", NAME, "transaction.timeout.ms", 900_000);
+    var transactional =
+        clients.producer("transactional.id", NAME, "transaction.timeout.ms", 900_000);
     transactional.initTransactions();
     transactional.beginTransaction();
     long anHourAgoMs = System.currentTimeMillis() - 3_600_000;
     get(transactional.send(new ProducerRecord<>(NAME, 0, anHourAgoMs, "key", "open")));
-    failToAuthenticate();
+    // Without a timeout, closing leaves the transaction open.
+    transactional.close(Duration.ZERO);
+    failToAuthenticate(node);
   }
 
-  private void failToAuthenticate() {
+  private static void failToAuthenticate(NodeProcess node) {
     Map<String, Object> security =
         Map.of(
             "security.protocol", "SASL_PLAINTEXT",
             "sasl.mechanism", "PLAIN",
             "sasl.jaas.config", PLAIN + " required username=\"a\" password=\"wrong\";");
-    try (Clients stranger = new Clients("127.0.0.1:" + saslPort, security)) {
+    try (Clients stranger = new Clients(node.address("SASL"), security)) {
       assertThatThrownBy(() -> stranger.admin().listTopics().names().get())
           .hasCauseInstanceOf(SaslAuthenticationException.class);
     }
   }
 
-  Clients clients() {
-    return node.clients();
-  }
-
   /// The exporter's samples, by `DOMAIN<KEYS>ATTRIBUTE`.
-  Map<String, Double> scrape() throws IOException {
+  static Map<String, Double> scrape(NodeProcess node) throws IOException {
     Map<String, Double> samples = new HashMap<>();
     SAMPLE
-        .matcher(Prometheus.scrape(exporterPort, ""))
+        .matcher(Prometheus.scrape(node.port("EXPORTER"), ""))
         .results()
         .forEach(sample ->
             samples.put(
@@ -152,25 +139,8 @@ final class JmxNode implements AutoCloseable {
   }
 
   @SuppressWarnings("BanJNDI") // The test has started this registry.
-  MBeanServerConnection connection() throws IOException {
-    if (connector == null) {
-      String url = "service:jmx:rmi:///jndi/rmi://127.0.0.1:" + jmxPort + "/jmxrmi";
-      connector = JMXConnectorFactory.connect(new JMXServiceURL(url));
-    }
-    return connector.getMBeanServerConnection();
-  }
-
-  @Override
-  public void close() throws IOException {
-    try (node) {
-      if (transactional != null) {
-        transactional.close(Duration.ZERO);
-      }
-      if (connector != null) {
-        connector.close();
-      }
-    } finally {
-      Suite.delete(directory);
-    }
+  static JMXConnector connect(NodeProcess node) throws IOException {
+    String url = "service:jmx:rmi:///jndi/rmi://" + node.address("JMX") + "/jmxrmi";
+    return JMXConnectorFactory.connect(new JMXServiceURL(url));
   }
 }
