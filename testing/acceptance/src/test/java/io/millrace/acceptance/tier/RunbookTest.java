@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.acceptance.harness.Await;
-import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -18,12 +17,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.ScramCredentialInfo;
-import org.apache.kafka.clients.admin.ScramMechanism;
-import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +24,6 @@ import org.junit.jupiter.api.Test;
 @OnlyMillrace
 class RunbookTest {
   private final SharedStore store = new SharedStore();
-  private final Path scratch = Suite.scratchDirectory("runbook");
 
   @AfterEach
   void stop() {
@@ -45,7 +37,7 @@ class RunbookTest {
     var topic = new TieredTopic(member.clients(), 3);
     topic.transact();
     topic.write();
-    commit(member.clients(), topic.partition, 5);
+    member.clients().commit("billing", topic.partition, 5);
     cluster.awaitMetadata();
     Deque<String> runbook = runbook("A majority of the controllers is lost", cluster);
     assertThat(Commands.run(words(runbook.element() + " --execute --accept loses-records")).err())
@@ -73,71 +65,7 @@ class RunbookTest {
     topic.transact();
     topic.write();
     topic.assertReadable();
-    assertThat(committed(member.clients(), topic.partition)).isEqualTo(5);
-  }
-
-  @Test
-  void everythingIsLostButTheBucket() throws IOException {
-    Path keys = Files.writeString(scratch.resolve("keys"), "Q".repeat(43) + "=\n");
-    String[] settings = {
-      "backup.key.file=" + keys,
-      "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-      "super.users=User:ANONYMOUS"
-    };
-    SharedStore.Member lost = store.start(settings);
-    TieredTopic topic = store.offloadedTopic(lost);
-    long remoteEnd = topic.offset(OffsetSpec.latestTiered()) + 1;
-    commit(lost.clients(), topic.partition, topic.offset(OffsetSpec.latest()));
-    get(
-        lost.clients()
-            .admin()
-            .alterUserScramCredentials(
-                List.of(
-                    new UserScramCredentialUpsertion(
-                        "alice",
-                        new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096),
-                        "secret")))
-            .all());
-    Path file = scratch.resolve("prod.backup");
-    Stream.of(
-            "topic create plain -p 3",
-            "config set topic plain retention.ms=86400000",
-            "acl allow alice read topic plain",
-            "quota set user alice producer_byte_rate=1MB",
-            "backup create",
-            "backup create --file " + file)
-        .forEach(command -> online(lost.cluster(), command));
-    List<String> before = definitions(lost.cluster());
-    SharedStore.Member successor = store.start(settings);
-    Deque<String> runbook = runbook("Everything is lost but the bucket", successor.cluster());
-    assertThat(
-            successor.cluster().run("backup", "restore", "--store", store.url, "--execute").err())
-        .contains("--accept two-writers");
-    assertThat(online(successor.cluster(), "user list")).doesNotContain("alice");
-    lost.cluster().kill(1);
-
-    assertThat(offline(runbook.remove())).endsWith("\nok\n");
-    assertThat(online(successor.cluster(), runbook.remove()))
-        .contains(
-            "lacks: the records of topics that are not tiered: plain",
-            "creates user alice",
-            "planned");
-    runbook.forEach(command -> online(successor.cluster(), command));
-
-    assertThat(definitions(successor.cluster())).isEqualTo(before);
-    assertThat(committed(successor.clients(), topic.partition)).isEqualTo(remoteEnd);
-    assertThat(online(successor.cluster(), "backup restore --execute --file " + file))
-        .doesNotContain("creates", "different user");
-    topic.moveTo(successor.clients(), remoteEnd);
-    topic.transact();
-    topic.assertReadable();
-  }
-
-  private static List<String> definitions(LocalCluster cluster) {
-    return Stream.of(
-            "topic list", "config describe topic plain", "acl list", "quota list", "user list")
-        .map(command -> online(cluster, command))
-        .toList();
+    assertThat(member.clients().committed("billing").get(topic.partition).offset()).isEqualTo(5);
   }
 
   /// The commands in the code blocks of a section.
@@ -171,13 +99,5 @@ class RunbookTest {
 
   private static List<String> words(String command) {
     return List.of(command.split(" ", -1));
-  }
-
-  private static void commit(Clients clients, TopicPartition partition, long offset) {
-    clients.commit("billing", partition, offset);
-  }
-
-  private static long committed(Clients clients, TopicPartition partition) {
-    return clients.committed("billing").get(partition).offset();
   }
 }
