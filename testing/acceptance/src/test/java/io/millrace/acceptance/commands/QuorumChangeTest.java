@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.KafkaTool;
 import io.millrace.acceptance.harness.LocalCluster;
-import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
@@ -32,9 +33,9 @@ class QuorumChangeTest {
       JsonNode node = CLUSTER.nodes().get(id - 1);
       Uuid lost = voter(clients, id).orElseThrow();
 
-      onNode("kill", id);
+      CLUSTER.kill(id);
       Suite.delete(Path.of(node.path("dir").asText()));
-      onNode("restart", id);
+      CLUSTER.restart(id);
       String endpoint = "127.0.0.1:" + node.path("controller_port").asInt();
       String add = "millrace quorum add " + id + " --endpoint " + endpoint;
       awaitStrictFailure("millrace quorum remove " + id + " && " + add);
@@ -72,7 +73,7 @@ class QuorumChangeTest {
     String report =
         Await.until(
             "health names the remedy",
-            () -> Millrace.command("health", "--strict", "-b", CLUSTER.bootstrap()).run().out(),
+            () -> Commands.run(List.of("health", "--strict", "-b", CLUSTER.bootstrap())).out(),
             out -> out.contains(remedy));
     assertThat(report).contains("NOT healthy");
   }
@@ -83,12 +84,6 @@ class QuorumChangeTest {
     all[1] = CLUSTER.bootstrap();
     System.arraycopy(words, 0, all, 2, words.length);
     return KafkaTool.METADATA_QUORUM.run(all).expectSuccess().out();
-  }
-
-  private static void onNode(String command, int id) {
-    Millrace.command("cluster", command, "--dir", CLUSTER.directory().toString(), "--node", "" + id)
-        .run()
-        .expectSuccess();
   }
 
   private static QuorumInfo quorum(Clients clients) {

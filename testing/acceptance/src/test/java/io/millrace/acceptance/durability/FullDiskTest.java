@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.CheckedLoad;
 import io.millrace.acceptance.harness.Clients;
-import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
@@ -48,7 +47,7 @@ class FullDiskTest {
         records.checkAcknowledged();
         assertThat(clients.readAll(other)).hasSize(stored);
         assertThat(node.output()).contains("full");
-        theCommandTellsWhy(node.bootstrap(), other);
+        theCommandTellsWhy(node, other);
 
         get(clients.admin().deleteTopics(List.of(other)).all());
         long before = records.acknowledgedCount();
@@ -100,13 +99,11 @@ class FullDiskTest {
   }
 
   /// `produce` gives the broker's own reason, not a timeout's.
-  private static void theCommandTellsWhy(String bootstrap, String topic) throws IOException {
+  private static void theCommandTellsWhy(NodeProcess node, String topic) throws IOException {
     Path lines =
         Files.writeString(Files.createTempFile(Suite.scratch(), "lines", ""), "x".repeat(99_999));
     Program.Ended refused =
-        Millrace.command(
-                "produce", topic, "-f", lines.toString(), "--timeout", "3", "-b", bootstrap)
-            .run();
+        node.run(List.of("produce", topic, "-f", lines.toString(), "--timeout", "3"));
     Files.delete(lines);
     assertThat(refused.exitCode()).isEqualTo(1);
     assertThat(refused.err()).contains("KAFKA_STORAGE_ERROR").doesNotContain("is the node running");

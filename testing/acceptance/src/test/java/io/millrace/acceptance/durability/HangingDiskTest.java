@@ -3,10 +3,11 @@ package io.millrace.acceptance.durability;
 import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.Exclusive;
+import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.PreloadLibrary;
@@ -35,33 +36,25 @@ class HangingDiskTest {
   private static final Path FAULT = HOME.resolve("fault");
   private static final String SHIM =
       "../benchmark/src/main/resources/io/millrace/benchmark/broker/faulty-disk.c";
+  private static final LocalCluster CLUSTER =
+      new LocalCluster(
+          HOME.resolve("cluster"),
+          "log.dirs=" + HOME + "/{id}a," + HOME + "/{id}b",
+          "metadata.log.dir=" + HOME + "/{id}a",
+          "log.retention.check.interval.ms=500");
+
   private static Clients clients;
 
   @BeforeAll
   static void start() throws IOException {
     String library = PreloadLibrary.compile(SHIM, HOME);
-    String started =
-        Millrace.command(
-                "cluster",
-                "start",
-                "--nodes",
-                "3",
-                "--json",
-                "--dir",
-                HOME + "/cluster",
-                "--set",
-                "log.dirs=" + HOME + "/{id}a," + HOME + "/{id}b",
-                "--set",
-                "metadata.log.dir=" + HOME + "/{id}a",
-                "--set",
-                "log.retention.check.interval.ms=500")
+    CLUSTER.start(words ->
+        Millrace.command(words.toArray(String[]::new))
             .with("LD_PRELOAD", library)
             .with("FAULTY_DISK", FAULT.toString())
             .with("MILLRACE_OPTS", "-XX:ActiveProcessorCount=2 -XX:TieredStopAtLevel=1")
-            .run()
-            .expectSuccess()
-            .out();
-    clients = new Clients(new ObjectMapper().readTree(started).path("bootstrap").asText());
+            .run());
+    clients = new Clients(CLUSTER.bootstrap());
   }
 
   @AfterEach
@@ -71,7 +64,7 @@ class HangingDiskTest {
 
   @AfterAll
   static void stop() {
-    Millrace.command("cluster", "stop", "--dir", HOME + "/cluster").run();
+    CLUSTER.stop();
     clients.close();
     Suite.delete(HOME);
   }
@@ -143,7 +136,7 @@ class HangingDiskTest {
           producer.send(
               new ProducerRecord<>(single, 1 - partitionIn(directory, single), null, "healthy")));
       Program.Ended health =
-          Millrace.command("health", "--timeout", "60", "-b", clients.bootstrap()).run();
+          Commands.run(List.of("health", "--timeout", "60", "-b", clients.bootstrap()));
       assertThat(health.out() + health.err())
           .contains("the disk of " + directory + " on broker " + broker)
           .doesNotContain("advertised.listeners");

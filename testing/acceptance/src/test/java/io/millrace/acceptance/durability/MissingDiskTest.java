@@ -2,7 +2,6 @@ package io.millrace.acceptance.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
@@ -10,6 +9,7 @@ import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
@@ -33,7 +33,7 @@ class MissingDiskTest {
 
       Files.move(disk, unmounted);
       node.serve();
-      Program.Ended health = Millrace.command("health", "-b", node.bootstrap()).run();
+      Program.Ended health = node.run(List.of("health"));
       assertThat(health.exitCode()).isEqualTo(1);
       assertThat(health.out()).contains(disk + " on broker 1: " + topic + "-" + partition);
       String later = node.clients().topic("later", 2);
@@ -49,12 +49,10 @@ class MissingDiskTest {
 
       Suite.delete(disk);
       node.serve();
-      Millrace.command("partition", "elect", "--unclean", topic, "-b", node.bootstrap())
-          .run()
-          .expectSuccess();
+      node.succeed("partition elect --unclean " + topic);
       produceTenToEachPartition(node, topic);
       assertThat(node.clients().readAll(topic)).hasSize(30);
-      Millrace.command("health", "-b", node.bootstrap()).run().expectSuccess();
+      node.run(List.of("health")).expectSuccess();
     }
   }
 

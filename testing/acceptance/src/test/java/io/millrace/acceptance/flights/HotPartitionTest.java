@@ -102,9 +102,6 @@ class HotPartitionTest {
   }
 
   private static Program.Ended run(String... words) {
-    String[] where = {"-b", BROKER.bootstrap()};
-    return Millrace.command(Stream.of(words, where).flatMap(Stream::of).toArray(String[]::new))
-        .run()
-        .expectSuccess();
+    return BROKER.run(words).expectSuccess();
   }
 }

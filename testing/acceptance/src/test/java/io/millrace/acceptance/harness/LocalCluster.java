@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -50,12 +51,17 @@ public final class LocalCluster implements BeforeAllCallback, AfterAllCallback {
 
   /// Starts them where nobody registered this as an extension.
   public void start() {
+    start(Commands::run);
+  }
+
+  /// @param runner runs `cluster start`, whose environment the nodes inherit
+  public void start(Function<List<String>, Program.Ended> runner) {
     List<String> words =
         new ArrayList<>(
             List.of(
                 "cluster", "start", "--nodes", "" + size, "--dir", directory.toString(), "--json"));
     settings.forEach(setting -> words.addAll(List.of("--set", setting)));
-    Program.Ended started = Commands.run(words);
+    Program.Ended started = runner.apply(words);
     JsonNode told = parse(started.expectSuccess().out());
     assertThat(started.lines()).as("the JSON on stdout").hasSize(1);
     bootstrap = told.path("bootstrap").asText();

@@ -3,8 +3,8 @@ package io.millrace.acceptance.hostile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.FreePorts;
-import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Suite;
@@ -57,8 +57,7 @@ class StrangersTest {
   private final List<Connection> strangers = new ArrayList<>();
 
   private NodeProcess node() {
-    Millrace.command("cert", "create", "node", "127.0.0.1", "--dir", certificates.toString())
-        .run()
+    Commands.run(List.of("cert", "create", "node", "127.0.0.1", "--dir", certificates.toString()))
         .expectSuccess();
     return LittleMemory.node(
         ",SECURE://127.0.0.1:%d,SIGNED://127.0.0.1:%d".formatted(ports.get(0), ports.get(1)),

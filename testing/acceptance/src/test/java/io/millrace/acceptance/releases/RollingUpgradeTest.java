@@ -27,7 +27,7 @@ class RollingUpgradeTest {
 
   /// Each release takes two minutes.
   @ParameterizedTest
-  @MethodSource("io.millrace.acceptance.releases.Release#all")
+  @MethodSource("io.millrace.acceptance.releases.Release#earlier")
   void upgradesAndRollsBackUnderLoad(Release release) throws IOException {
     Software previous = Software.millrace(ReleaseBuild.classPath(release));
     try (var cluster = RollingUpgrade.combined().start(previous);

@@ -22,7 +22,6 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.EndTxnRequest;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -40,13 +39,8 @@ class StoredDataTest {
     }
   }
 
-  @Test
-  void threeNodesOfTheLatestReleaseServeWhatTheyHeldAndAgree() throws IOException {
-    threeNodesServeWhatTheyHeldAndAgree(Release.latest());
-  }
-
   @ParameterizedTest
-  @MethodSource("io.millrace.acceptance.releases.Release#earlier")
+  @MethodSource("io.millrace.acceptance.releases.Release#all")
   void threeNodesServeWhatTheyHeldAndAgree(Release release) throws IOException {
     try (TestCluster cluster = Stored.threeNodes()) {
       Stored.open(cluster, release, "three-nodes");
