@@ -16,13 +16,21 @@ final class Mistakes {
 
   private Mistakes() {}
 
-  static void deleteTopic(Site site, Runbook runbook) throws IOException {
-    String topic = site.pick(Applications.TOPICS);
-    withConsent(site, "loses-records", "topic delete " + topic);
-    if (topic.equals(Applications.JOBS)) {
+  static void deleteTopics(Site site, Runbook runbook) {
+    String first = site.pick(Applications.TOPICS);
+    List<String> topics =
+        Applications.TOPICS.stream()
+            .filter(it -> it.equals(first) || site.random.nextBoolean())
+            .toList();
+    withConsent(site, "loses-records", "topic delete " + String.join(" ", topics));
+    if (topics.contains(Applications.JOBS)) {
       // Share groups repeat jobs that were finished out of order.
       site.ledger.forgetAcceptedJobs();
     }
+    topics.forEach(it -> restoreDeleted(site, runbook, it));
+  }
+
+  private static void restoreDeleted(Site site, Runbook runbook, String topic) {
     awaitEntry(site, topic, "topic_deletion");
     runbook.with("orders", topic).run("trash list");
     if (runbook.maybeInterrupt("trash restore")) {

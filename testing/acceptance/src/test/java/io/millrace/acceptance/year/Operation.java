@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 enum Operation {
   RESTART(Failures::restart, _ -> true, Upgrades.ROLLING),
   CRASH(Failures::crash, _ -> true, "operate/troubleshooting.md#After a crash"),
-  DELETION(Mistakes::deleteTopic, _ -> true, "operate/recovery.md#A topic was deleted"),
+  DELETION(Mistakes::deleteTopics, _ -> true, "operate/recovery.md#A topic was deleted"),
   TRIM(Mistakes::trim, _ -> true, "operate/recovery.md#A retention setting was mistyped"),
   RETENTION(
       Mistakes::shortenRetention,

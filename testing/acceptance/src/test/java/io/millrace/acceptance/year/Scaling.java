@@ -32,7 +32,11 @@ final class Scaling {
         new Runbook(site, ADD_A_BROKER)
             .with("h4=zone-a", cluster.newHost(zone))
             .runOffline("cluster init", "--json");
-    cluster.install(output, Version.CURRENT).forEach(it -> it.start().awaitReady());
+    Host host = cluster.install(output, Version.CURRENT).getFirst();
+    if (site.otherTopics.contains(Setup.ARCHIVE)) {
+      Setup.addOtherFiles(site, host);
+    }
+    host.start().awaitReady();
   }
 
   static void balance(Site site) {

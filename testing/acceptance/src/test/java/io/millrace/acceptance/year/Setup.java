@@ -15,7 +15,7 @@ final class Setup {
 
   private static final int MEBIBYTE = 1 << 20;
   private static final int ARCHIVE_MEBIBYTES = 28;
-  private static final int OTHER_FILES_MEBIBYTES = 64;
+  private static final int OTHER_FILES_MEBIBYTES = 72;
 
   private Setup() {}
 
@@ -114,10 +114,15 @@ final class Setup {
     var archive = new TopicPartition(ARCHIVE, 0);
     for (Host host : site.primary.brokers()) {
       if (!site.primary.replicasOn(host).contains(archive)) {
-        Path disk = site.pick(host.disks().toList());
-        Files.write(
-            disk.resolveSibling("other-program.dat"), new byte[OTHER_FILES_MEBIBYTES * MEBIBYTE]);
+        addOtherFiles(site, host);
       }
     }
+  }
+
+  /// Another program takes most of one disk.
+  static void addOtherFiles(Site site, Host host) throws IOException {
+    Path disk = site.pick(host.disks().toList());
+    Files.write(
+        disk.resolveSibling("other-program.dat"), new byte[OTHER_FILES_MEBIBYTES * MEBIBYTE]);
   }
 }
