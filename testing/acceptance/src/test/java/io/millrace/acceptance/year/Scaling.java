@@ -67,7 +67,7 @@ final class Scaling {
     site.primary.hosts.remove(host);
     site.updateName();
     if (site.offers("cluster init", "--remove")) {
-      new Runbook(site, REMOVE).with("h4", host.address).runOffline("cluster init");
+      new Runbook(site, REMOVE).with("h4", host.address).runOffline("cluster init --remove");
     }
   }
 
