@@ -235,6 +235,16 @@ public final class PeerConnection {
     }
   }
 
+  /// A busy connection ends with its next response.
+  private void closeIfIdleAndRevoked() {
+    if (state == State.READY
+        && inFlight.isEmpty()
+        && sliced == null
+        && connected().isNewlyRevoked()) {
+      end(PeerSession.REVOKED);
+    }
+  }
+
   /// Connects though there is nothing to ask; the observer hears how that went. Does nothing while
   /// there is a connection or one is being made.
   public void connect() {
@@ -273,6 +283,7 @@ public final class PeerConnection {
       return;
     }
     closeIfIdleAndStale();
+    closeIfIdleAndRevoked();
     waiting.add(exchange);
     switch (state) {
       case IDLE -> connect();

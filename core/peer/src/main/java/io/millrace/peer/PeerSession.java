@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 /// and responses, and ignores all events once it has ended.
 final class PeerSession implements ConnectionHandler {
 
+  static final PeerFailure REVOKED =
+      new PeerFailure(Kind.CLOSED, "the peer's certificate is revoked");
+
   private static final Logger LOG =
       LoggerFactory.getLogger("io.millrace.metadata.peer.PeerConnection");
 
@@ -135,7 +138,7 @@ final class PeerSession implements ConnectionHandler {
   public int onReceive(ReceiveBuffer in) {
     heardNanos = clock.nanos();
     if (!ended && isNewlyRevoked()) {
-      owner.lose(new PeerFailure(Kind.CLOSED, "the peer's certificate is revoked"));
+      owner.lose(REVOKED);
     }
     while (!ended && in.readableBytes() >= 4) {
       int size = in.bytes().getInt(in.readIndex());
@@ -168,8 +171,9 @@ final class PeerSession implements ConnectionHandler {
     return 0;
   }
 
+  /// True only once: the caller must end the session.
   @SuppressWarnings("ReferenceEquality")
-  private boolean isNewlyRevoked() {
+  boolean isNewlyRevoked() {
     Predicate<SSLSession> revoked = owner.revoked();
     boolean changed = revoked != checkedRevocations;
     checkedRevocations = revoked;

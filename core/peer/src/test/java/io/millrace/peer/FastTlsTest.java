@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -29,6 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FastTlsTest {
   private final RealWorld world = RealWorld.builder().loops(1).build();
   private final List<AnsweringPeer> accepted = new CopyOnWriteArrayList<>();
+  private final EventLoop loop = world.loops().getFirst();
+  private volatile Predicate<SSLSession> revoked = TlsSettings.NONE_REVOKED;
   private volatile TlsSettings follower;
   private final Peers peers = new Peers(world, "NODES", () -> follower, null);
 
@@ -83,6 +88,18 @@ class FastTlsTest {
     }
   }
 
+  @Test
+  void anIdleConnectionToARevokedCertificateIsReplacedBeforeItsNextRequest() throws Exception {
+    follower = settings("p256", null);
+    PeerConnection connection = connection(listen(settings("p256", null)));
+    assertThat(request(connection)).isEqualTo("JDK");
+
+    revoked = _ -> accepted.size() == 1;
+
+    assertThat(request(connection)).isEqualTo("JDK");
+    assertThat(accepted).hasSize(2);
+  }
+
   private int listen(TlsSettings leader) throws Exception {
     return world
         .network()
@@ -98,16 +115,22 @@ class FastTlsTest {
         .port();
   }
 
-  /// @return the leader's provider, which is BoringSSL only if the follower's is too
+  private PeerConnection connection(int port) {
+    return peers.connection("127.0.0.1", port, loop, "test", 60_000, 1, PeerObserver.NONE);
+  }
+
   private String request(int port, boolean fast) {
+    PeerConnection connection = connection(port);
+    if (fast) {
+      connection.preferFastTls();
+    }
+    return request(connection);
+  }
+
+  /// @return the leader's provider, which is BoringSSL only if the follower's is too
+  private String request(PeerConnection connection) {
     var outcome = new CompletableFuture<String>();
-    EventLoop loop = world.loops().getFirst();
     loop.execute(() -> {
-      PeerConnection connection =
-          peers.connection("127.0.0.1", port, loop, "test", 60_000, 1, PeerObserver.NONE);
-      if (fast) {
-        connection.preferFastTls();
-      }
       connection.send(
           PeerRequest.of(new ApiVersionsRequestData()),
           60_000,
@@ -127,7 +150,7 @@ class FastTlsTest {
     return outcome.join();
   }
 
-  private static TlsSettings settings(String key, String rule) throws GeneralSecurityException {
+  private TlsSettings settings(String key, String rule) throws GeneralSecurityException {
     var stores = new DefaultSslEngineFactory();
     stores.configure(
         new ConfigDef()
@@ -148,13 +171,19 @@ class FastTlsTest {
     trust.init(stores.truststore());
     return new TlsSettings(
         "NODES",
-        new Engines(stores, rule),
+        new Engines(stores, rule, () -> revoked),
         new TlsSettings.BoringSslAllowed(keys, trust, false),
         TlsSettings.ClientCertificate.REQUIRED);
   }
 
-  private record Engines(DefaultSslEngineFactory stores, String rule)
+  private record Engines(
+      DefaultSslEngineFactory stores, String rule, Supplier<Predicate<SSLSession>> revocations)
       implements TlsSettings.Engines {
+    @Override
+    public Predicate<SSLSession> revoked() {
+      return revocations.get();
+    }
+
     @Override
     public SSLEngine server() {
       SSLEngine engine = stores.createServerSslEngine("", -1);
