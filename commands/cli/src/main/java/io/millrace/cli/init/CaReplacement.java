@@ -292,8 +292,8 @@ public final class CaReplacement {
                           e,
                           node.controller()
                               ? ""
-                              : " If it has left the cluster: millrace cluster init --remove "
-                                  + node.host()))
+                              : " If it has left the cluster, run millrace cluster init --remove %s instead."
+                                  .formatted(node.host())))
               .requiringConsent());
     }
   }
