@@ -23,7 +23,9 @@ final class ClientResources {
   static void require(LoadShape shape, int brokers, boolean tls) {
     long connections = shape.connections(brokers);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-      long needed = connections + system.getOpenFileDescriptorCount() + SPARE_DESCRIPTORS;
+      // Each thread also asks each broker for metadata.
+      long others = (long) LoadRun.defaultThreads() * brokers + SPARE_DESCRIPTORS;
+      long needed = connections + system.getOpenFileDescriptorCount() + others;
       if (needed > system.getMaxFileDescriptorCount()) {
         throw CommandFailure.usage(
             "%s need %d file descriptors, and the limit is %d"

@@ -135,7 +135,7 @@ public final class LoadRun implements AutoCloseable {
     LoadClients clients =
         shape.isCheckout()
             ? new Checkout(config, shape, topic.name(), awaitLeader(invoices).name())
-            : new Fleet(config, admin, described, shape, threads);
+            : new Fleet(config, described, shape, threads);
     fleet = clients;
     long progressNanos = System.nanoTime();
     long fewest = Long.MAX_VALUE;

@@ -36,7 +36,6 @@ public final class BatchClients implements AutoCloseable {
     generator =
         new PrebuiltLoad(
             topic.client().with("client.id", topic.name()).settings(),
-            topic.cluster().admin,
             topic.description(),
             new LoadShape(producers, consumers, topic.partitions(), format, groups, 0),
             isReplicated ? ProducerMode.PINNED : ProducerMode.ROUND_ROBIN,

@@ -1,16 +1,16 @@
 package io.millrace.toolkit.load.client;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
-import java.net.UnknownHostException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.network.ChannelMetadataRegistry;
@@ -33,18 +33,13 @@ final class Channels implements AutoCloseable {
 
   private final ChannelBuilder builder;
 
-  Channels(Map<String, Object> config) {
-    builder =
-        ClientUtils.createChannelBuilder(
-            new AdminClientConfig(config), Time.SYSTEM, new LogContext());
+  Channels(AdminClientConfig config) {
+    builder = ClientUtils.createChannelBuilder(config, Time.SYSTEM, new LogContext());
   }
 
   /// Starts to connect, and registers the socket with `attachment`.
-  KafkaChannel open(InetSocketAddress address, Selector selector, Object attachment)
-      throws IOException {
-    if (address.isUnresolved()) {
-      throw new UnknownHostException("unknown host");
-    }
+  KafkaChannel open(Node node, Selector selector, Object attachment) throws IOException {
+    InetSocketAddress address = resolve(node);
     SocketChannel socket = SocketChannel.open();
     try {
       socket.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
@@ -55,6 +50,13 @@ final class Channels implements AutoCloseable {
       socket.close();
       throw e;
     }
+  }
+
+  /// The address keeps the advertised name, which TLS verifies; Kafka's SASL client would replace
+  /// that of an IP address by a reverse lookup.
+  private static InetSocketAddress resolve(Node node) throws IOException {
+    byte[] ip = InetAddress.getByName(node.host()).getAddress();
+    return new InetSocketAddress(InetAddress.getByAddress(node.host(), ip), node.port());
   }
 
   /// The byte stream of an authenticated channel, whose own methods allocate for each message. The

@@ -1,6 +1,5 @@
 package io.millrace.toolkit.load.client;
 
-import io.millrace.runtime.Backoff;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.client.Failures;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// CLOSED      -> QUEUED       it is needed, and its backoff has passed
-/// QUEUED      -> CONNECTING   few enough handshakes with this broker are under way
+/// QUEUED      -> CONNECTING   at once during the load; before it, as [Handshakes] allows
 /// CONNECTING  -> NEGOTIATING  TCP, TLS and SASL are complete; it sends ApiVersions
 /// NEGOTIATING -> READY        the response has arrived
 /// READY       -> RENEWING     its SASL session is about to expire; requests wait
@@ -34,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 /// any         -> CLOSED       an I/O error or a time-out
 /// ```
 abstract class Connection {
-  static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
-  private static final Backoff BACKOFF = new Backoff(50, 1_000);
   private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -140,7 +136,7 @@ abstract class Connection {
     state = State.CONNECTING;
     waitingSinceNanos = LoadLoop.nowNanos();
     try {
-      channel = loop.channels.open(broker.address, loop.selector, this);
+      channel = loop.channels.open(broker.node, loop.selector, this);
       handshake(channel);
     } catch (IOException e) {
       fail(e);
@@ -232,18 +228,27 @@ abstract class Connection {
       loop.wake(this);
     } else if ((state == State.CONNECTING || state == State.RENEWING || inFlight() > 0)
         && waitedNanos > OVERDUE_NANOS) {
-      loop.leaders.requestRefresh();
+      onOverdue();
       if (waitedNanos > TIMEOUT_NANOS || hasMoved()) {
         fail(new IOException("no response for " + waitedNanos / 1_000_000 + " ms"));
       }
     }
   }
 
+  void onOverdue() {
+    loop.requestRefresh();
+  }
+
+  /// Notes an error that a retry may overcome.
+  void onProblem(Object problem) {
+    loop.onProblem(broker, problem);
+  }
+
   private void fail(IOException cause) {
     boolean wasInHandshake = state == State.CONNECTING || state == State.NEGOTIATING;
     close();
-    loop.onProblem(broker, Objects.requireNonNullElse(cause.getMessage(), cause));
-    loop.pause(this, BACKOFF.delayNanos(retries++));
+    onProblem(Objects.requireNonNullElse(cause.getMessage(), cause));
+    loop.pause(this, loop.backoffs.reconnectNanos(retries++));
     if (wasInHandshake) {
       loop.handshakes.release(this);
     }
@@ -255,7 +260,7 @@ abstract class Connection {
     if (!(error.exception() instanceof RetriableException)) {
       throw Failures.of(action + " on " + broker, error.exception());
     }
-    loop.onProblem(broker, error);
+    onProblem(error);
   }
 
   final void close() {

@@ -1,6 +1,7 @@
 package io.millrace.toolkit.load.client;
 
 import io.millrace.toolkit.load.client.Leaders.Broker;
+import io.millrace.toolkit.load.client.Leaders.Leader;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -85,8 +86,9 @@ final class Consumers {
 
   void onLeadersChanged() {
     for (Subscription subscription : subscriptions) {
+      Leader current = loop.leaders.of(subscription.partition);
       FetchConnection next =
-          loop.leader(subscription.partition) instanceof Broker leader
+          current.broker() instanceof Broker leader
               ? connections.computeIfAbsent(
                   new Route(subscription.consumer, leader), _ -> new FetchConnection(loop, leader))
               : null;
@@ -99,6 +101,12 @@ final class Consumers {
         }
         subscription.connection = next;
         subscription.isAtEnd = false;
+      } else if (next != null && current.epoch() != subscription.leaderEpoch) {
+        next.onChanged();
+      }
+      subscription.leaderEpoch = current.epoch();
+      if (subscription.validatedEpoch < 0) {
+        subscription.validatedEpoch = current.epoch();
       }
     }
   }

@@ -10,16 +10,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Fetches one consumer's partitions from one leader, in a fetch session if the broker grants one.
+/// As in Kafka's consumer, a [Validation] precedes the first fetch in a new leader epoch.
 final class FetchConnection extends Connection implements Responses.FetchedPartition {
   private static final long CURRENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /// Ordered by partition.
   private final List<Subscription> subscriptions = new ArrayList<>(1);
 
+  private final Validation validation = new Validation();
   private short version;
   private long requestedNanos;
   private int sessionId;
@@ -28,6 +31,8 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
   private int sessionEpoch;
 
   private boolean hasChanged;
+  private boolean hasFailed;
+  private boolean isBackingOff;
   private long respondedNanos;
 
   /// Rotates the order in full requests, since a response has room for the first partitions only.
@@ -39,13 +44,23 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
 
   void add(Subscription subscription) {
     subscriptions.add(-indexOf(subscription.partition) - 1, subscription);
-    hasChanged = true;
-    loop.wake(this);
+    onChanged();
   }
 
   void remove(Subscription subscription) {
     subscriptions.remove(indexOf(subscription.partition));
+    onChanged();
+  }
+
+  /// One of its partitions has a new leader or leader epoch, which ends the back-off after an
+  /// error.
+  void onChanged() {
     hasChanged = true;
+    if (isBackingOff) {
+      isBackingOff = false;
+      loop.resume(this);
+    }
+    loop.wake(this);
   }
 
   /// A binary search, with the result of `Arrays.binarySearch`.
@@ -83,6 +98,7 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
   @Override
   void onVersions(ApiVersionsResponseData versions) {
     version = loop.requests.version(ApiKeys.FETCH, versions);
+    validation.onVersions(versions);
   }
 
   @Override
@@ -93,9 +109,14 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
       return;
     }
     requestedNanos = LoadLoop.nowNanos();
+    hasFailed = false;
+    isBackingOff = false;
     if (hasChanged) {
       hasChanged = false;
       sessionEpoch = 0;
+      if (validation.tryBegin(this, subscriptions, out)) {
+        return;
+      }
     }
     int size = subscriptions.size();
     int partitions = 0;
@@ -108,7 +129,8 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
     for (int i = 0; i < size; i++) {
       Subscription subscription = subscriptions.get((first + i) % size);
       if (isRequested(subscription)) {
-        requests.fetchPartition(out, version, subscription.partition, subscription.position);
+        requests.fetchPartition(
+            out, version, subscription.partition, subscription.leaderEpoch, subscription.position);
         subscription.requestedPosition = subscription.position;
       }
     }
@@ -121,10 +143,27 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
 
   @Override
   void onResponse(ByteBuffer in) {
+    boolean wasOutdated = hasChanged;
+    int throttleMs = validation.isInFlight() ? onValidated(in) : onFetched(in);
+    onThrottle(throttleMs);
+    if (hasFailed && !wasOutdated) {
+      loop.pause(this, loop.backoffs.retryNanos(0));
+      isBackingOff = throttleMs == 0;
+    }
+  }
+
+  /// Returns the throttle time.
+  private int onValidated(ByteBuffer in) {
+    hasChanged = true;
+    return validation.onResponse(in, this::onError);
+  }
+
+  /// Returns the throttle time.
+  private int onFetched(ByteBuffer in) {
     Responses response = loop.responses;
+    int start = in.position();
     response.readFetch(in, version, this);
     loop.consumers.onFetched(requestedNanos);
-    onThrottle(response.throttleMs());
     if (response.error() == Errors.NONE) {
       if (response.throttleMs() == 0) {
         respondedNanos = loop.receivedNanos;
@@ -135,6 +174,10 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
       sessionId = response.error() == Errors.FETCH_SESSION_ID_NOT_FOUND ? 0 : sessionId;
       onError(response.error());
     }
+    if (hasFailed) {
+      loop.leaders.onHints(Responses.other(in.position(start), version, new FetchResponseData()));
+    }
+    return response.throttleMs();
   }
 
   @Override
@@ -164,12 +207,14 @@ final class FetchConnection extends Connection implements Responses.FetchedParti
       throw Failures.of("reading from " + broker, refusal);
     }
     hasChanged = true;
-    loop.onProblem(broker, error);
-    loop.pause(this, RETRY_NANOS);
+    hasFailed = true;
+    onProblem(error);
   }
 
   @Override
   void onClosed() {
+    validation.cancel();
+    isBackingOff = false;
     hasChanged = true;
     subscriptions.forEach(subscription -> subscription.isAtEnd = false);
   }

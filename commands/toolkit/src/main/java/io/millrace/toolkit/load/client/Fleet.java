@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 
@@ -21,7 +20,6 @@ public final class Fleet implements LoadClients {
   private static final long START_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final LoadShape shape;
-  private final Leaders leaders;
   private final List<LoadLoop> loops = new ArrayList<>();
   private Tally spare = new Tally();
   private long acknowledged;
@@ -29,14 +27,8 @@ public final class Fleet implements LoadClients {
   /// Starts to connect.
   ///
   /// @param config the properties of a Kafka client
-  public Fleet(
-      Map<String, Object> config,
-      Admin admin,
-      TopicDescription topic,
-      LoadShape shape,
-      int threads) {
+  public Fleet(Map<String, Object> config, TopicDescription topic, LoadShape shape, int threads) {
     this.shape = shape;
-    leaders = new Leaders(admin, topic);
     var keys = new Keys(shape.batch().keys(), shape.partitions());
     int count = Math.min(threads, shape.producers());
     try {
@@ -47,7 +39,7 @@ public final class Fleet implements LoadClients {
                 shape,
                 ProducerMode.IDEMPOTENT,
                 new Batches(shape.batch(), keys),
-                leaders,
+                topic,
                 i,
                 count));
       }
@@ -172,7 +164,6 @@ public final class Fleet implements LoadClients {
 
   @Override
   public void close() {
-    leaders.close();
     loops.forEach(LoadLoop::close);
   }
 }

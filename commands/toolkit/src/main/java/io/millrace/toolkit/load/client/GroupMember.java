@@ -202,8 +202,7 @@ final class GroupMember extends Connection {
     }
     switch (response.data()) {
       case FindCoordinatorResponseData found ->
-          coordinator =
-              loop.leaders.coordinator(new Node(found.nodeId(), found.host(), found.port()));
+          coordinator = loop.leaders.broker(new Node(found.nodeId(), found.host(), found.port()));
       case JoinGroupResponseData join -> {
         joined = join;
         phase = join.errorCode() == 0 ? Phase.SYNCING : Phase.JOINING;
@@ -242,7 +241,7 @@ final class GroupMember extends Connection {
     } else {
       requireRetriable(requested.name + " for group " + groupId, error);
       coordinator = null;
-      loop.pause(this, 2 * RETRY_NANOS);
+      loop.pause(this, loop.backoffs.retryNanos(0));
     }
   }
 
@@ -254,6 +253,6 @@ final class GroupMember extends Connection {
 
   @Override
   boolean hasMoved() {
-    return coordinator == null && !broker.isLeader;
+    return coordinator == null && !broker.isLeader();
   }
 }

@@ -6,8 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 
-/// Limits a loop's concurrent handshakes with each broker. A full accept queue drops connection
-/// attempts for a second or more, and Kafka's holds 50.
+/// Limits a loop's concurrent handshakes with each broker before the load, when all clients connect
+/// at once. A full accept queue drops connection attempts for a second or more, and Kafka's holds
+/// 50. During the load each client connects independently, as separate processes would.
 final class Handshakes {
   private static final int MAX_PER_BROKER = 8;
 
@@ -33,12 +34,11 @@ final class Handshakes {
     return brokers.computeIfAbsent(connection.broker, _ -> new Waiting());
   }
 
-  /// Starts as many as the limit allows.
-  void start() {
+  void start(boolean isLimited) {
     if (hasChanged) {
       hasChanged = false;
       for (Waiting waiting : brokers.values()) {
-        while (waiting.running < MAX_PER_BROKER && !waiting.queue.isEmpty()) {
+        while ((!isLimited || waiting.running < MAX_PER_BROKER) && !waiting.queue.isEmpty()) {
           waiting.running++;
           waiting.queue.remove().connect();
         }

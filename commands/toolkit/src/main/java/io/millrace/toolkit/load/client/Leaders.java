@@ -1,171 +1,164 @@
 package io.millrace.toolkit.load.client;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/// The leader of each partition. Its own thread asks the cluster again when a client has met an
-/// error or a delay. Thread-safe.
-final class Leaders implements AutoCloseable {
-  private static final int REQUEST_TIMEOUT_MS = 2_000;
-  private static final long MIN_INTERVAL_MS = 50;
+/// The leader of each partition, as the clients of one loop know it from Metadata responses and
+/// from the hints in Produce and Fetch responses (KIP-951). As in Kafka's clients, an older leader
+/// epoch never replaces a newer one.
+final class Leaders {
+  private static final int NO_EPOCH = -1;
 
   final String topic;
   final Uuid topicId;
 
-  private final Admin admin;
-  private final Map<Integer, Broker> brokers = new ConcurrentHashMap<>();
-  private final AtomicInteger nextIndex = new AtomicInteger();
-  private final Thread thread = Thread.ofPlatform().name("leaders").daemon().unstarted(this::run);
-  private volatile @Nullable Broker[] byPartition;
-  private volatile boolean isStale;
+  private final Map<Integer, Broker> brokers = new LinkedHashMap<>();
+  private final Leader[] byPartition;
+  private long changes;
 
-  /// A broker that has been a leader or a group coordinator.
+  /// The object is replaced only if its content changes.
+  ///
+  /// @param broker null while the partition has no leader
+  record Leader(@Nullable Broker broker, int epoch) {}
+
   static final class Broker {
-    final int id;
-
-    /// Counts these brokers from 0.
+    /// Counts the known brokers from 0.
     final int index;
 
-    volatile InetSocketAddress address;
-    volatile boolean isLeader;
+    Node node;
+    private int ledPartitions;
 
-    private Broker(int id, int index, InetSocketAddress address) {
-      this.id = id;
+    private Broker(int index, Node node) {
       this.index = index;
-      this.address = address;
+      this.node = node;
+    }
+
+    boolean isLeader() {
+      return ledPartitions > 0;
     }
 
     @Override
     public String toString() {
-      return "broker "
-          + id
-          + " at "
-          + Utils.formatAddress(address.getHostString(), address.getPort());
+      return "broker " + node.id() + " at " + Utils.formatAddress(node.host(), node.port());
     }
   }
 
-  Leaders(Admin admin, TopicDescription topic) {
-    this.admin = admin;
-    this.topic = topic.name();
-    topicId = Objects.requireNonNullElse(topic.topicId(), Uuid.ZERO_UUID);
-    byPartition = new Broker[topic.partitions().size()];
-    update(topic);
-    thread.start();
+  /// The description has no leader epochs. The first Metadata response supplies them.
+  Leaders(TopicDescription description) {
+    topic = description.name();
+    topicId = Objects.requireNonNullElse(description.topicId(), Uuid.ZERO_UUID);
+    byPartition = new Leader[description.partitions().size()];
+    Arrays.fill(byPartition, new Leader(null, NO_EPOCH));
+    for (TopicPartitionInfo partition : description.partitions()) {
+      if (partition.leader() instanceof Node node && !node.isEmpty()) {
+        set(partition.partition(), new Leader(broker(node), NO_EPOCH));
+      }
+    }
   }
 
-  /// Null for a partition without a leader. The array is replaced, and never changed.
-  @Nullable Broker[] byPartition() {
-    return byPartition;
+  Leader of(int partition) {
+    return byPartition[partition];
+  }
+
+  /// Grows with each new broker and each change of a leader or its epoch.
+  long changes() {
+    return changes;
+  }
+
+  long leaderless() {
+    return Arrays.stream(byPartition).filter(leader -> leader.broker() == null).count();
+  }
+
+  /// All that were ever named, in the order of [Broker#index].
+  Collection<Broker> brokers() {
+    return brokers.values();
   }
 
   /// A random one. The topic must have had a leader.
   Broker anyBroker() {
-    List<Broker> known = List.copyOf(brokers.values());
+    List<Broker> known = new ArrayList<>(brokers());
     return known.get(ThreadLocalRandom.current().nextInt(known.size()));
   }
 
-  /// Waits for DNS only if that broker leads no partition.
-  Broker coordinator(Node node) {
-    return brokers.get(node.id()) instanceof Broker known && known.isLeader ? known : broker(node);
-  }
-
-  void requestRefresh() {
-    if (!isStale) {
-      isStale = true;
-      LockSupport.unpark(thread);
+  /// Adds the broker, or updates its address.
+  Broker broker(Node node) {
+    Broker broker = brokers.get(node.id());
+    if (broker == null) {
+      broker = new Broker(brokers.size(), node);
+      brokers.put(node.id(), broker);
+      changes++;
     }
-  }
-
-  private void run() {
-    try {
-      while (!Thread.interrupted()) {
-        if (isStale) {
-          isStale = false;
-          refresh();
-          Thread.sleep(MIN_INTERVAL_MS);
-        } else {
-          LockSupport.park();
-        }
-      }
-    } catch (InterruptedException _) {
-      // Closed.
-    }
-  }
-
-  private void refresh() throws InterruptedException {
-    var options = new DescribeTopicsOptions().timeoutMs(REQUEST_TIMEOUT_MS);
-    try {
-      admin
-          .describeTopics(List.of(topic), options)
-          .allTopicNames()
-          .get()
-          .values()
-          .forEach(this::update);
-    } catch (ExecutionException _) {
-      isStale = true;
-    }
-  }
-
-  private void update(TopicDescription description) {
-    @Nullable Broker[] leaders = new Broker[byPartition.length];
-    for (TopicPartitionInfo partition : description.partitions()) {
-      if (partition.partition() < leaders.length
-          && partition.leader() instanceof Node node
-          && !node.isEmpty()) {
-        leaders[partition.partition()] = broker(node);
-      }
-    }
-    Set<@Nullable Broker> leading = new HashSet<>(Arrays.asList(leaders));
-    brokers.values().forEach(broker -> broker.isLeader = leading.contains(broker));
-    if (!Arrays.equals(leaders, byPartition)) {
-      byPartition = leaders;
-    }
-  }
-
-  private Broker broker(Node node) {
-    var address = resolve(node);
-    Broker broker =
-        brokers.computeIfAbsent(
-            node.id(), id -> new Broker(id, nextIndex.getAndIncrement(), address));
-    if (!address.equals(broker.address)) {
-      broker.address = address;
-    }
+    broker.node = node;
     return broker;
   }
 
-  /// The address keeps the advertised name, which TLS verifies; Kafka's SASL client would replace
-  /// that of an IP address by a reverse lookup.
-  private static InetSocketAddress resolve(Node node) {
-    try {
-      byte[] ip = InetAddress.getByName(node.host()).getAddress();
-      return new InetSocketAddress(InetAddress.getByAddress(node.host(), ip), node.port());
-    } catch (UnknownHostException _) {
-      return InetSocketAddress.createUnresolved(node.host(), node.port());
+  /// The same epoch is accepted, and so is a response without epochs.
+  void onMetadata(MetadataResponseData response) {
+    response.brokers().forEach(it -> broker(new Node(it.nodeId(), it.host(), it.port())));
+    if (response.topics().find(topic) instanceof MetadataResponseTopic described) {
+      for (var partition : described.partitions()) {
+        int index = partition.partitionIndex();
+        int epoch = partition.leaderEpoch();
+        if (index < byPartition.length && (epoch == NO_EPOCH || epoch >= of(index).epoch())) {
+          set(index, new Leader(brokers.get(partition.leaderId()), epoch));
+        }
+      }
     }
   }
 
-  @Override
-  public void close() {
-    thread.interrupt();
+  void onHints(ProduceResponseData response) {
+    response.nodeEndpoints().forEach(it -> broker(new Node(it.nodeId(), it.host(), it.port())));
+    for (var produced : response.responses()) {
+      for (var it : produced.partitionResponses()) {
+        onHint(it.index(), it.currentLeader().leaderId(), it.currentLeader().leaderEpoch());
+      }
+    }
+  }
+
+  void onHints(FetchResponseData response) {
+    response.nodeEndpoints().forEach(it -> broker(new Node(it.nodeId(), it.host(), it.port())));
+    for (var fetched : response.responses()) {
+      for (var it : fetched.partitions()) {
+        onHint(
+            it.partitionIndex(), it.currentLeader().leaderId(), it.currentLeader().leaderEpoch());
+      }
+    }
+  }
+
+  private void onHint(int partition, int leaderId, int epoch) {
+    if (epoch > of(partition).epoch() && brokers.get(leaderId) instanceof Broker broker) {
+      set(partition, new Leader(broker, epoch));
+    }
+  }
+
+  private void set(int partition, Leader next) {
+    Leader previous = of(partition);
+    if (next.equals(previous)) {
+      return;
+    }
+    if (previous.broker() instanceof Broker broker) {
+      broker.ledPartitions--;
+    }
+    if (next.broker() instanceof Broker broker) {
+      broker.ledPartitions++;
+    }
+    byPartition[partition] = next;
+    changes++;
   }
 }

@@ -15,15 +15,12 @@ import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -32,10 +29,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.Utils;
-import org.jspecify.annotations.Nullable;
 
 /// One thread with a selector, and its share of the clients. Other threads reach them through
 /// [#call], except for a thread in [#pace], which shares this object's lock with the loop.
@@ -58,6 +55,7 @@ final class LoadLoop {
 
   final Selector selector;
   final Channels channels;
+  final Backoffs backoffs;
   final Leaders leaders;
   final Handshakes handshakes = new Handshakes();
   final BatchCodec batches;
@@ -74,6 +72,7 @@ final class LoadLoop {
   long receivedNanos;
 
   private final List<Connection> connections = new ArrayList<>();
+  private final List<MetadataConnection> metadataConnections = new ArrayList<>();
   private final Queue<Connection> awake = new ArrayDeque<>();
   private final Queue<Connection> paused =
       new PriorityQueue<>(Comparator.comparingLong(connection -> connection.pausedUntilNanos));
@@ -81,7 +80,7 @@ final class LoadLoop {
   private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final Thread thread;
-  private @Nullable Broker[] leaderByPartition = {};
+  private long leaderChanges;
   private long superviseNanos;
   private boolean isPaced;
   private Runnable afterTurn = () -> {};
@@ -93,12 +92,14 @@ final class LoadLoop {
       LoadShape shape,
       ProducerMode mode,
       BatchCodec batches,
-      Leaders leaders,
+      TopicDescription topic,
       int index,
       int loops)
       throws IOException {
-    this.leaders = leaders;
-    channels = new Channels(config);
+    leaders = new Leaders(topic);
+    var properties = new AdminClientConfig(config);
+    backoffs = new Backoffs(properties);
+    channels = new Channels(properties);
     selector = Selector.open();
     this.batches = batches;
     maxProduceBytes = batches.maxBytes() + REQUEST_OVERHEAD;
@@ -146,7 +147,7 @@ final class LoadLoop {
 
   /// Returns when to call again.
   private synchronized long work() {
-    if (leaders.byPartition() != leaderByPartition) {
+    if (leaders.changes() != leaderChanges) {
       onLeadersChanged();
     }
     while (calls.poll() instanceof Runnable call) {
@@ -162,7 +163,7 @@ final class LoadLoop {
     }
     long nextNanos = Math.min(superviseNanos, isPaced ? Long.MAX_VALUE : producers.send(nowNanos));
     advanceConnections();
-    handshakes.start();
+    handshakes.start(!producers.hasStarted());
     if (paused.peek() instanceof Connection next) {
       nextNanos = Math.min(nextNanos, next.pausedUntilNanos);
     }
@@ -219,22 +220,25 @@ final class LoadLoop {
   private void supervise(long nowNanos) {
     superviseNanos = nowNanos + SUPERVISION_NANOS;
     connections.forEach(connection -> connection.supervise(nowNanos));
-    if (Arrays.asList(leaderByPartition).contains(null)) {
-      leaders.requestRefresh();
+    if (leaders.leaderless() > 0) {
+      requestRefresh();
     }
   }
 
   private void onLeadersChanged() {
-    leaderByPartition = leaders.byPartition();
-    Set<Broker> brokers = new HashSet<>();
-    Stream.of(leaderByPartition).filter(Objects::nonNull).forEach(brokers::add);
-    producers.onLeadersChanged(brokers);
+    leaderChanges = leaders.changes();
+    for (Broker broker : leaders.brokers()) {
+      if (broker.index == metadataConnections.size()) {
+        metadataConnections.add(new MetadataConnection(this, broker));
+      }
+    }
+    producers.onLeadersChanged();
     consumers.onLeadersChanged();
     superviseNanos = 0;
   }
 
-  @Nullable Broker leader(int partition) {
-    return leaderByPartition[partition];
+  void requestRefresh() {
+    metadataConnections.forEach(MetadataConnection::requestRefresh);
   }
 
   void add(Connection connection) {
@@ -268,7 +272,7 @@ final class LoadLoop {
   /// Notes an error that a retry may overcome.
   void onProblem(Broker broker, Object problem) {
     lastProblem = broker + ": " + problem;
-    leaders.requestRefresh();
+    requestRefresh();
   }
 
   /// Empty if there was none. Any thread.
@@ -279,7 +283,7 @@ final class LoadLoop {
   /// The connections that are needed and not ready, and the partitions without a leader.
   long unready() {
     return connections.stream().filter(each -> each.isNeeded() && !each.isReady()).count()
-        + Stream.of(leaderByPartition).filter(Objects::isNull).count();
+        + leaders.leaderless();
   }
 
   /// Any thread.

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 
 /// Clients on one loop that send or fetch a [PrebuiltBatch], to measure a broker's own costs. Each
@@ -27,13 +26,12 @@ public final class PrebuiltLoad implements AutoCloseable {
   /// describes.
   public PrebuiltLoad(
       Map<String, Object> config,
-      Admin admin,
       TopicDescription topic,
       LoadShape shape,
       ProducerMode mode,
       PrebuiltBatch batch)
       throws IOException {
-    loop = new LoadLoop(config, shape, mode, batch, new Leaders(admin, topic), 0, 1);
+    loop = new LoadLoop(config, shape, mode, batch, topic, 0, 1);
   }
 
   public void awaitConnections() {
@@ -102,7 +100,6 @@ public final class PrebuiltLoad implements AutoCloseable {
 
   @Override
   public void close() {
-    loop.leaders.close();
     loop.close();
   }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -38,8 +39,8 @@ final class ProduceConnection extends Connection {
 
   /// Returns the waiting records, so that they go to their current leaders.
   void reroute() {
-    while (!waiting.isEmpty()) {
-      producers.routeLater(waiting.remove());
+    for (int left = waiting.size(); left > 0; left--) {
+      producers.route(waiting.remove());
     }
   }
 
@@ -47,7 +48,7 @@ final class ProduceConnection extends Connection {
   /// to a returning leader at once, its first records would wait for connections that nobody needs.
   @Override
   boolean isNeeded() {
-    return broker.isLeader && (!producers.hasStarted() || !waiting.isEmpty());
+    return broker.isLeader() && (!producers.hasStarted() || !waiting.isEmpty());
   }
 
   @Override
@@ -103,6 +104,7 @@ final class ProduceConnection extends Connection {
       return;
     }
     Responses response = loop.responses;
+    int start = in.position();
     response.readProduce(in, produceVersion);
     Pending record = sent.remove();
     Errors error = response.error();
@@ -120,7 +122,11 @@ final class ProduceConnection extends Connection {
           "lower --batch-records or --record-bytes, or raise the limit with --config max.message.bytes=N");
     } else {
       requireRetriable("writing", error);
-      producers.routeLater(record);
+      if (error == Errors.NOT_LEADER_OR_FOLLOWER) {
+        loop.leaders.onHints(
+            Responses.other(in.position(start), produceVersion, new ProduceResponseData()));
+      }
+      producers.retry(record);
     }
     if (producers.isIdempotent()) {
       onThrottle(response.throttleMs());
@@ -132,7 +138,7 @@ final class ProduceConnection extends Connection {
     onThrottle(response.throttleTimeMs());
     if (response.errorCode() != 0) {
       requireRetriable("requesting a producer id", Errors.forCode(response.errorCode()));
-      loop.pause(this, RETRY_NANOS);
+      loop.pause(this, loop.backoffs.retryNanos(0));
     } else if (!producer.hasId()) {
       producer.id = response.producerId();
       producer.epoch = response.producerEpoch();
@@ -143,12 +149,12 @@ final class ProduceConnection extends Connection {
   void onClosed() {
     awaitsId = false;
     while (!sent.isEmpty()) {
-      producers.routeLater(sent.remove());
+      producers.retry(sent.remove());
     }
   }
 
   @Override
   boolean hasMoved() {
-    return !sent.isEmpty() && loop.leader(sent.element().partition) != broker;
+    return !sent.isEmpty() && loop.leaders.of(sent.element().partition).broker() != broker;
   }
 }

@@ -1,17 +1,23 @@
 package io.millrace.toolkit.load.client;
 
 import io.millrace.toolkit.load.client.Leaders.Broker;
+import io.millrace.toolkit.load.client.Leaders.Leader;
 import io.millrace.toolkit.load.wire.LoadRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// The producers of one loop. They take turns to send the due batches, and retry a batch until it
 /// is acknowledged. In a closed loop, a producer's next batch is due at each acknowledgement.
+///
+/// As in Kafka's producer, a retry waits for its back-off only while the partition has the leader
+/// and the epoch of the failed attempt.
 final class Producers {
   /// Lets the loop read responses while it catches up with its schedule.
   private static final int MAX_BATCHES_PER_TURN = 256;
@@ -25,13 +31,15 @@ final class Producers {
   private final List<Producer> producers = new ArrayList<>();
   private final SplittableRandom random = new SplittableRandom();
   private final ArrayDeque<Pending> free = new ArrayDeque<>();
-  private final ArrayDeque<Pending> unrouted = new ArrayDeque<>();
+
+  /// Those that wait for a back-off or a leader.
+  private final Queue<Pending> unrouted =
+      new PriorityQueue<>(Comparator.comparingLong(record -> record.retryNanos));
 
   /// By partition, the offset behind the last acknowledged record.
   private final long[] endOffsets;
 
   private Schedule schedule = new Schedule(0, 1, 0, 0, 1);
-  private long routeNanos = Long.MAX_VALUE;
   private int nextProducer;
   private int pending;
   private boolean hasStarted;
@@ -40,7 +48,11 @@ final class Producers {
   /// The first record of a batch that is due and not acknowledged.
   static final class Pending extends LoadRecord {
     private int localProducer;
-    private boolean wasSent;
+    private int attempts;
+    private long retryNanos;
+
+    /// That of the last attempt.
+    private @Nullable Leader leader;
 
     /// The next of the same producer and partition, which waits for this one.
     private @Nullable Pending next;
@@ -136,14 +148,11 @@ final class Producers {
 
   /// Sends the records that are due, and returns when to call again.
   long send(long nowNanos) {
-    if (nowNanos >= routeNanos) {
-      routeNanos = Long.MAX_VALUE;
-      for (int left = unrouted.size(); left > 0; left--) {
-        route(unrouted.remove());
-      }
+    while (nextRetryNanos() <= nowNanos) {
+      route(unrouted.remove());
     }
     if (isClosedLoop) {
-      return routeNanos;
+      return nextRetryNanos();
     }
     if (schedule.remaining() > 0 && nowNanos > schedule.dropNanos()) {
       long remaining = schedule.remaining();
@@ -156,7 +165,11 @@ final class Producers {
       nextProducer = (nextProducer + 1) % producers.size();
       schedule.take(1);
     }
-    return Math.min(routeNanos, schedule.nextDueNanos());
+    return Math.min(nextRetryNanos(), schedule.nextDueNanos());
+  }
+
+  private long nextRetryNanos() {
+    return unrouted.peek() instanceof Pending next ? next.retryNanos : Long.MAX_VALUE;
   }
 
   private int nextPartition(Producer producer) {
@@ -180,7 +193,8 @@ final class Producers {
     record.producer = producer.index;
     record.partition = partition;
     record.localProducer = localProducer;
-    record.wasSent = false;
+    record.attempts = 0;
+    record.leader = null;
     Pending previous = producer.lastPending[partition];
     producer.lastPending[partition] = record;
     if (previous == null || !isIdempotent()) {
@@ -190,18 +204,22 @@ final class Producers {
     }
   }
 
-  private void route(Pending record) {
-    if (loop.leader(record.partition) instanceof Broker leader) {
-      connection(producers.get(record.localProducer), leader).send(record);
+  void route(Pending record) {
+    Leader leader = loop.leaders.of(record.partition);
+    if (!(leader.broker() instanceof Broker broker)) {
+      record.leader = null;
+      record.retryNanos = Long.MAX_VALUE;
+      unrouted.add(record);
+    } else if (leader.equals(record.leader) && LoadLoop.nowNanos() < record.retryNanos) {
+      unrouted.add(record);
     } else {
-      loop.leaders.requestRefresh();
-      routeLater(record);
+      connection(producers.get(record.localProducer), broker).send(record);
     }
   }
 
-  void routeLater(Pending record) {
-    unrouted.add(record);
-    routeNanos = Math.min(routeNanos, LoadLoop.nowNanos() + Connection.RETRY_NANOS);
+  void retry(Pending record) {
+    record.retryNanos = LoadLoop.nowNanos() + loop.backoffs.retryNanos(record.attempts - 1);
+    route(record);
   }
 
   private ProduceConnection connection(Producer producer, Broker leader) {
@@ -218,10 +236,12 @@ final class Producers {
 
   /// Gives every producer a connection to every leader, and moves waiting records to their new
   /// leaders.
-  void onLeadersChanged(Set<Broker> leaders) {
+  void onLeadersChanged() {
+    List<Broker> leaders = loop.leaders.brokers().stream().filter(Broker::isLeader).toList();
     for (Producer producer : producers) {
       for (Broker leader : leaders) {
-        if (mode != ProducerMode.PINNED || leader == loop.leader(producer.nextPartition)) {
+        if (mode != ProducerMode.PINNED
+            || leader == loop.leaders.of(producer.nextPartition).broker()) {
           connection(producer, leader);
         }
       }
@@ -231,12 +251,15 @@ final class Producers {
         }
       }
     }
-    routeNanos = 0;
+    List<Pending> records = List.copyOf(unrouted);
+    unrouted.clear();
+    records.forEach(this::route);
   }
 
   /// The first attempt assigns the sequence number. Returns false if the record is dropped instead.
   boolean prepareAttempt(Pending record) {
-    if (record.wasSent) {
+    record.leader = loop.leaders.of(record.partition);
+    if (record.attempts++ > 0) {
       loop.tally.retries++;
       return true;
     }
@@ -245,7 +268,6 @@ final class Producers {
       finish(record);
       return false;
     }
-    record.wasSent = true;
     record.timestampMs = System.currentTimeMillis();
     record.sequence = acknowledged(record.localProducer, record.partition);
     return true;

@@ -17,6 +17,12 @@ final class Subscription implements BatchCodec.Receiver {
   /// Null while the partition has no leader.
   @Nullable FetchConnection connection;
 
+  /// Sent with each fetch. Without it, a former leader would serve the consumer as a follower.
+  int leaderEpoch = -1;
+
+  /// The first epoch that it knew, or the last one that a leader has confirmed.
+  int validatedEpoch = -1;
+
   /// Whether the last response for it had no error.
   boolean isServed;
 

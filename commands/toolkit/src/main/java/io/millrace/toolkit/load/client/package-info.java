@@ -9,6 +9,9 @@
 /// each partition. So a retry needs no reordering, and a correct broker never rejects a sequence
 /// number. Consumers use fetch sessions.
 ///
+/// Clients follow leader hints, and back off, as Kafka's Java clients do. Those of one loop share
+/// their `Leaders`.
+///
 /// A `PrebuiltLoad` runs the same clients without idempotence, in an open or a closed loop.
 @NullMarked
 package io.millrace.toolkit.load.client;

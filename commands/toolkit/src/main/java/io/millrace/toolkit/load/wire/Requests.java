@@ -113,10 +113,11 @@ public final class Requests {
     }
   }
 
-  public void fetchPartition(ByteBuffer out, short version, int partition, long offset) {
+  public void fetchPartition(
+      ByteBuffer out, short version, int partition, int leaderEpoch, long offset) {
     out.putInt(partition);
     if (version >= 9) {
-      out.putInt(NONE); // leader epoch
+      out.putInt(leaderEpoch);
     }
     out.putLong(offset);
     if (version >= 12) {

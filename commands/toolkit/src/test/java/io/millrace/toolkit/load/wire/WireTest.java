@@ -113,8 +113,8 @@ class WireTest {
   @MethodSource("fetchVersions")
   void fetches(short version) {
     requests.beginFetch(out, version, 5, 6, 7, 2);
-    requests.fetchPartition(out, version, 1, 10);
-    requests.fetchPartition(out, version, 2, 20);
+    requests.fetchPartition(out, version, 1, 4, 10);
+    requests.fetchPartition(out, version, 2, 4, 20);
     requests.endFetch(out, version, 2);
 
     var request = new FetchRequestData(body(), version);
@@ -123,6 +123,8 @@ class WireTest {
     assertThat(request.topics().getFirst().partitions())
         .map(each -> each.partition() + "@" + each.fetchOffset())
         .containsExactly("1@10", "2@20");
+    assertThat(request.topics().getFirst().partitions())
+        .allMatch(each -> each.currentLeaderEpoch() == (version >= 9 ? 4 : -1));
 
     var failed =
         new FetchResponseData.PartitionData()

@@ -46,7 +46,7 @@ public class FetchDecoding implements FetchParams.Visitor {
     short version = ApiKeys.FETCH.latestVersion();
     request.beginFetch(out, version, 0, 7, 3, partitions);
     for (int i = 0; i < partitions; i++) {
-      request.fetchPartition(out, version, i, 1_000_000L + i);
+      request.fetchPartition(out, version, i, -1, 1_000_000L + i);
     }
     request.endFetch(out, version, partitions);
     frame = out.flip();
