@@ -25,6 +25,7 @@ import io.millrace.simulation.scene.PausedLeaderScenes;
 import io.millrace.simulation.scene.QueueScenes;
 import io.millrace.simulation.scene.RejoinScenes;
 import io.millrace.simulation.scene.RestoreSourceScenes;
+import io.millrace.simulation.scene.RollingRestartScenes;
 import io.millrace.simulation.scene.SafeRestoreScenes;
 import io.millrace.simulation.scene.SettingLimitScenes;
 import io.millrace.simulation.scene.SilentPeerScenes;
@@ -96,6 +97,11 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> rejoining() {
     return SharedLoader.scenes(RejoinScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> rollingRestart() {
+    return SharedLoader.scenes(RollingRestartScenes.class);
   }
 
   @TestFactory

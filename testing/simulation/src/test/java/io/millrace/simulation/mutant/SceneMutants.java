@@ -139,6 +139,10 @@ final class SceneMutants {
             "RejoinScenes.anOverloadedBrokerReturnsSlowlyButInBoundedTime",
             in("server.rejoin.Rejoin", "isPrompt").returns(true)),
         of(
+            "a new leader refuses the validation of a consumer that a hint has sent early",
+            "RollingRestartScenes.noClientBacksOff",
+            in("server.api.data.EpochWait", "mayWait").returns(false)),
+        of(
             "a restarted broker leads during a cut",
             "RejoinScenes.aBrokerThatIsCutOffFromALeaderDoesNotLead",
             in("server.rejoin.Rejoin", "reachesLeaders").returns(true)),

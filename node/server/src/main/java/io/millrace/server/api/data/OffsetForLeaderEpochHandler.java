@@ -9,6 +9,8 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionQuery;
 import io.millrace.security.Authorization;
 import io.millrace.security.Authorization.Refusal;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
@@ -21,14 +23,26 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /// OffsetForLeaderEpoch, versions 2 to 4: where a leader epoch ends, so that replicas and consumers
 /// find out where their copy leaves the leader's (KIP-101, KIP-320).
-public record OffsetForLeaderEpochHandler(ClusterTopics topics, Authorization authorization)
+public final class OffsetForLeaderEpochHandler
     implements ApiHandler<OffsetForLeaderEpochRequestData> {
+  private final ClusterTopics topics;
+  private final Authorization authorization;
+  private final EpochWait epochWait = new EpochWait();
+
+  private record Lookup(
+      Partition partition, OffsetForLeaderPartition asked, EpochEndOffset answer) {}
+
+  public OffsetForLeaderEpochHandler(ClusterTopics topics, Authorization authorization) {
+    this.topics = topics;
+    this.authorization = authorization;
+  }
 
   @Override
   public void handle(Request request, OffsetForLeaderEpochRequestData body, Responder out) {
     boolean isBroker =
         authorization.allowsOnCluster(request.caller(), AclOperation.CLUSTER_ACTION, Refusal.QUIET);
     OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
+    Queue<Lookup> early = new ArrayDeque<>();
     for (OffsetForLeaderTopic topic : body.topics()) {
       OffsetForLeaderTopicResult result = new OffsetForLeaderTopicResult().setTopic(topic.topic());
       HostedTopic hosted = topics.hosted().topic(topic.topic());
@@ -37,29 +51,33 @@ public record OffsetForLeaderEpochHandler(ClusterTopics topics, Authorization au
               || authorization.allows(
                   request.caller(), AclOperation.DESCRIBE, ResourceType.TOPIC, topic.topic());
       for (OffsetForLeaderPartition asked : topic.partitions()) {
-        result
-            .partitions()
-            .add(
-                allowed
-                    ? answer(topic.topic(), hosted, asked)
-                    : new EpochEndOffset()
-                        .setPartition(asked.partition())
-                        .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
+        EpochEndOffset answer = new EpochEndOffset().setPartition(asked.partition());
+        result.partitions().add(answer);
+        Partition partition = hosted == null ? null : hosted.partition(asked.partition());
+        if (!allowed) {
+          answer.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+        } else if (partition == null) {
+          answer.setErrorCode(topics.absent(topic.topic(), asked.partition()).code());
+        } else if (!answer(partition, asked, answer) && body.replicaId() < 0) {
+          early.add(new Lookup(partition, asked, answer));
+        }
       }
       response.topics().add(result);
     }
-    out.respond(response);
+    epochWait.begin(request.connection().loop(), () -> retry(early), () -> out.respond(response));
   }
 
-  private EpochEndOffset answer(
-      String topic,
-      @org.jspecify.annotations.Nullable HostedTopic hosted,
-      OffsetForLeaderPartition asked) {
-    EpochEndOffset answer = new EpochEndOffset().setPartition(asked.partition());
-    Partition partition = hosted == null ? null : hosted.partition(asked.partition());
-    if (partition == null) {
-      return answer.setErrorCode(topics.absent(topic, asked.partition()).code());
+  /// Returns whether none is left.
+  private static boolean retry(Queue<Lookup> early) {
+    while (early.peek() instanceof Lookup it && answer(it.partition, it.asked, it.answer)) {
+      early.remove();
     }
+    return early.isEmpty();
+  }
+
+  /// Returns false if the request's leader epoch is newer than the partition's.
+  private static boolean answer(
+      Partition partition, OffsetForLeaderPartition asked, EpochEndOffset answer) {
     PartitionQuery result =
         partition.query(
             asked.currentLeaderEpoch(),
@@ -71,6 +89,7 @@ public record OffsetForLeaderEpochHandler(ClusterTopics topics, Authorization au
                 answer.setLeaderEpoch(end.epoch()).setEndOffset(end.endOffset());
               }
             });
-    return result.error() == Errors.NONE ? answer : answer.setErrorCode(result.error().code());
+    answer.setErrorCode(result.error().code());
+    return result.error() != Errors.UNKNOWN_LEADER_EPOCH;
   }
 }

@@ -194,6 +194,6 @@ final class ProduceCursor {
     if (partition.maySoonLeadAgain()) {
       return metadata.tryBegin(Partition.REELECTION_NANOS);
     }
-    return next == 0 && partition.maySoonLead() && metadata.tryBegin(EARLY_WAIT_NANOS);
+    return partition.maySoonLead() && metadata.tryBegin(EARLY_WAIT_NANOS);
   }
 }
