@@ -253,10 +253,7 @@ final class ClusterRows {
       String name, Nodes nodes, int rate, Function<Trial, SteadyLoad> clients) {
     Row runner = trial -> new RollingRestart(clients.apply(trial), rate);
     return cluster("rolling-restart-" + name, nodes, runner, BUSY_BETWEEN_RUNS)
-        .titled(
-            "three nodes restart in turn under the clients of "
-                + name
-                + "; settled counts from the last node's return");
+        .titled("three nodes restart in turn under the clients of " + name);
   }
 
   private static RowSpec failover(String name, Nodes nodes, Fault fault, boolean hitsController) {

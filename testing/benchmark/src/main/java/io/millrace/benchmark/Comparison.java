@@ -27,7 +27,7 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /// Runs rows on all brokers in turns: A, B, A, B. A row goes on until every broker has as many
-/// quiet runs as asked for (or as the row gets at most), or twice as many runs are over.
+/// quiet runs as asked for (or as the row gets at most), or [Options#maxRounds] are over.
 ///
 /// Two builds of Millrace differ by less than the first and the second place do. So they take turns
 /// in every row, and change places with every round. They share each run in [ShortTurns] where the
@@ -66,17 +66,34 @@ final class Comparison {
   }
 
   Report run(List<RowSpec> rows) throws IOException {
+    List<Report.Row> complete = completeRows();
     List<Report.Row> results = new ArrayList<>();
     for (RowSpec row : rows) {
+      var stored = complete.stream().filter(it -> it.name().equals(row.name())).findAny();
+      if (stored.isPresent()) {
+        System.err.printf("bench: %-13s is published; --rows repeats it%n", row.name());
+        results.add(stored.get());
+        continue;
+      }
       results.add(run(row));
       if (options.publish != null) {
-        Publication.update(options.publish, report(results));
+        Publication.update(options.publish, report(List.of(results.getLast())));
       }
     }
     for (RowSpec row : rows) {
       row.runner().afterAll();
     }
     return report(results);
+  }
+
+  /// Those of an earlier run of this publication.
+  private List<Report.Row> completeRows() throws IOException {
+    if (options.publish == null || !options.rows.isEmpty()) {
+      return List.of();
+    }
+    double noiseLimit = options.maxNoisePercent / PERCENT;
+    return new Publication(Publication.read(options.publish, report(List.of()), noiseLimit))
+        .rows(true);
   }
 
   private Report report(List<Report.Row> results) {
@@ -126,7 +143,9 @@ final class Comparison {
     @Nullable Runner runner;
 
     Seat(RowSpec row, BrokerUnderTest broker) {
-      trial = new Trial(row.name(), broker, scale, options.publish != null);
+      boolean isPublished =
+          options.publish != null && RowSet.PUBLISHED.rowNames().contains(row.name());
+      trial = new Trial(row.name(), broker, scale, isPublished);
     }
 
     boolean hasFailed() {
@@ -150,17 +169,15 @@ final class Comparison {
     prepare(row, seats);
     for (Seat seat : row.has(Trait.NO_WARM_UP) ? List.<Seat>of() : seats) {
       boolean isFloor = !field.brokers().contains(seat.trial.product());
-      var warmUp =
-          new WarmUp(
-              Math.min(
-                  options.maxWarmUpSeconds(), isFloor ? FLOOR_WARM_UP_SECONDS : Integer.MAX_VALUE));
+      int seconds = options.maxWarmUpSeconds(row.name(), seat.trial.isKafka());
+      var warmUp = new WarmUp(isFloor ? Math.min(seconds, FLOOR_WARM_UP_SECONDS) : seconds);
       attempt(row, List.of(seat), () -> warmUp.run(seat.runner(), seat.trial));
     }
     // One run of a long row cannot tell two builds apart.
     boolean asAsked = field.hasTwoBuilds() && options.runs != null;
     int wanted = asAsked ? runs : Math.min(options.runs(row.name()), row.maxRuns());
     for (int round = 1;
-        round <= 2 * wanted && seats.stream().anyMatch(it -> it.needsRuns(wanted));
+        round <= options.maxRounds(wanted) && seats.stream().anyMatch(it -> it.needsRuns(wanted));
         round++) {
       List<Seat> order = field.hasTwoBuilds() && round % 2 == 0 ? seats.reversed() : seats;
       String label = round + "/" + wanted;
@@ -258,6 +275,10 @@ final class Comparison {
   }
 
   private void note(RowSpec row, Seat seat, Measurement run, String round) {
+    if (seat.trial.isColdKafka(run)) {
+      seat.trial.note("run " + round + ": JIT compilation has not settled; it does not count");
+      return;
+    }
     seat.log.add(run);
     StringBuilder text = new StringBuilder();
     run.values()

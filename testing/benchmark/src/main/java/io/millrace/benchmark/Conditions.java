@@ -65,11 +65,14 @@ final class Conditions {
     conditions.put(
         "defaults",
         overrides.isEmpty() ? "as shipped" : "changed by " + String.join(", ", overrides));
+    int seconds = options.maxWarmUpSeconds("", false);
+    int kafkaSeconds = options.maxWarmUpSeconds("", true);
     conditions.put(
         "warm_up",
-        "until JIT compilation settles, with no new run after %d s"
-            .formatted(options.maxWarmUpSeconds()));
-    conditions.put("runs", "%d quiet ones each, in turns".formatted(runs));
+        "until JIT compilation settles, with no new run after %d s%s"
+            .formatted(
+                seconds, seconds == kafkaSeconds ? "" : ", or " + kafkaSeconds + " s for Kafka"));
+    conditions.put("runs", "up to %d quiet ones each, in turns".formatted(runs));
     conditions.put(
         "other_work",
         "at most %.0f %% of the machine%s"

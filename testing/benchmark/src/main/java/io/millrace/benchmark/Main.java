@@ -5,6 +5,7 @@ import io.millrace.admin.text.Unit;
 import io.millrace.benchmark.report.HtmlReport;
 import io.millrace.benchmark.report.Json;
 import io.millrace.benchmark.report.KnownRatios;
+import io.millrace.benchmark.report.Publication;
 import io.millrace.benchmark.report.ReleaseCheck;
 import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.Table;
@@ -26,7 +27,8 @@ import picocli.CommandLine.ParseResult;
 
 /// The program behind `millrace bench`. The table goes to standard output, progress to standard
 /// error. Exit codes: 0, every row is a result; 1, a run failed; 2, wrong usage; 3, a row was too
-/// noisy to be a result, or a check is inconclusive; 4, `--check` has found a regression.
+/// noisy to be a result, a published row lacks figures, or a check is inconclusive; 4, `--check`
+/// has found a regression.
 @Command(
     name = "bench",
     mixinStandardHelpOptions = true,
@@ -125,6 +127,11 @@ public final class Main implements Callable<Integer> {
     if (options.html != null) {
       HtmlReport.of(report).write(options.html);
     }
+    List<Report.Row> incomplete =
+        options.publish == null ? List.of() : new Publication(report).rows(false);
+    for (Report.Row row : incomplete) {
+      System.err.printf("bench: %s lacks figures; run the same command again%n", row.name());
+    }
     if (report.failed()) {
       return FAILED;
     }
@@ -137,7 +144,7 @@ public final class Main implements Callable<Integer> {
         case WORSE -> WORSE;
       };
     }
-    if (!report.rows().stream().allMatch(Report.Row::isResult)) {
+    if (!incomplete.isEmpty() || !report.rows().stream().allMatch(Report.Row::isResult)) {
       return NOISY;
     }
     List<String> regressions = known == null ? List.of() : known.regressions(report);

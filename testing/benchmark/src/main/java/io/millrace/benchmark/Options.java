@@ -12,6 +12,12 @@ public final class Options {
   private static final int QUICK_RUNS = 2;
   private static final int MAX_WARM_UP_SECONDS = 150;
   private static final int CHECK_WARM_UP_SECONDS = 70;
+  private static final int PUBLISHED_WARM_UP_SECONDS = 120;
+  private static final int PUBLISHED_KAFKA_WARM_UP_SECONDS = 300;
+
+  /// After a kill, time-outs decide, and the node starts cold in any case.
+  private static final int PUBLISHED_KILL_WARM_UP_SECONDS = 60;
+
   private static final int CHECKED_STARTS = 7;
 
   /// How the outcome is printed.
@@ -56,7 +62,7 @@ public final class Options {
       paramLabel = "SECONDS",
       description =
           "Longest wait for JIT compilation to settle (default: 150; 70 for"
-              + " --check without a file; one run with --quick).")
+              + " --check without a file; with --publish 120, and 300 for Kafka; one run with --quick).")
   @Nullable Integer maxWarmUp;
 
   @Option(
@@ -140,7 +146,7 @@ public final class Options {
       names = "--publish",
       paramLabel = "DIR",
       description =
-          "Also write the published rows to DIR/benchmark-results.md, .svg and .json, after each row. Keeps other rows of the same build and machine.")
+          "Also write the published rows to DIR/benchmark-results.md, .svg and .json, after each row. Without --rows, skips the complete rows of the same build and machine.")
   @Nullable Path publish;
 
   @Option(names = "--json", description = "As --format json.")
@@ -153,11 +159,19 @@ public final class Options {
     return runs != null ? runs : quick ? QUICK_RUNS : FULL_RUNS;
   }
 
-  /// A start is short, and varies by as much as a check tolerates.
+  /// A start is short, and varies by as much as a check tolerates. A rolling restart takes minutes.
   int runs(String row) {
+    if (runs == null && publish != null && row.startsWith("rolling-restart")) {
+      return 1;
+    }
     return checksRelease() && runs == null && !quick && row.endsWith("start")
         ? CHECKED_STARTS
         : runs();
+  }
+
+  /// The limit of a row's runs, including those that do not count.
+  int maxRounds(int wanted) {
+    return (publish == null ? 2 : 3) * wanted;
   }
 
   /// Whether `--check` has no file.
@@ -165,9 +179,17 @@ public final class Options {
     return check != null && check.toString().isEmpty();
   }
 
-  int maxWarmUpSeconds() {
-    int usual = checksRelease() ? CHECK_WARM_UP_SECONDS : MAX_WARM_UP_SECONDS;
-    return maxWarmUp != null ? maxWarmUp : quick ? 0 : usual;
+  int maxWarmUpSeconds(String row, boolean isKafka) {
+    if (maxWarmUp != null || quick) {
+      return maxWarmUp != null ? maxWarmUp : 0;
+    }
+    if (publish == null) {
+      return checksRelease() ? CHECK_WARM_UP_SECONDS : MAX_WARM_UP_SECONDS;
+    }
+    if (row.endsWith("-kill")) {
+      return PUBLISHED_KILL_WARM_UP_SECONDS;
+    }
+    return isKafka ? PUBLISHED_KAFKA_WARM_UP_SECONDS : PUBLISHED_WARM_UP_SECONDS;
   }
 
   Format format() {

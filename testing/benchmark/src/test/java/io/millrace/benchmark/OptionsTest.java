@@ -23,6 +23,17 @@ class OptionsTest {
     assertThat(options().checksRelease()).isFalse();
   }
 
+  @Test
+  void aPublicationGivesKafkaMoreTimeAndRepeatsMoreRuns() {
+    Options publishing = options("--publish", "dir");
+
+    assertThat(publishing.maxWarmUpSeconds("fleet", true))
+        .isGreaterThan(publishing.maxWarmUpSeconds("fleet", false));
+    assertThat(options("--publish", "dir", "--max-warm-up", "7").maxWarmUpSeconds("fleet", true))
+        .isEqualTo(7);
+    assertThat(publishing.maxRounds(publishing.runs("rolling-restart-production"))).isEqualTo(3);
+  }
+
   private static Options options(String... words) {
     return CommandLine.populateCommand(new Options(), words);
   }

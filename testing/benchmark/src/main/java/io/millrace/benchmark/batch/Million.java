@@ -7,11 +7,12 @@ import io.millrace.benchmark.row.Figures;
 import io.millrace.benchmark.row.Load;
 import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
+import io.millrace.benchmark.row.Unsaturated;
 import io.millrace.benchmark.wire.Payload;
 import java.io.IOException;
 
 /// A million records per second to a consumer: the figures at 100 B, and the largest size that is
-/// sustained. The search takes at most four further steps.
+/// sustained. The search takes at most four further steps, and a publication omits it.
 public final class Million implements Runner {
   private static final int RATE = 1_000_000;
   private static final int BATCH_RECORDS = 1_000;
@@ -32,24 +33,25 @@ public final class Million implements Runner {
 
   @Override
   public Measurement warmUp(Trial run) throws IOException {
-    Load load = open(run, FIRST_BYTES);
+    Load load = open(run, FIRST_BYTES, RATE);
     return new Load(load.limit(), load.step(), Figures.COSTS, load.check()).measure(run);
   }
 
   @Override
   public Measurement run(Trial run) throws IOException {
-    return search(bytes -> step(run, bytes));
+    Measurement first = Unsaturated.forKafka(run, RATE, rate -> step(run, FIRST_BYTES, rate));
+    return run.isPublished() ? first : search(first, bytes -> step(run, bytes, RATE));
   }
 
-  private static Load open(Trial run, int recordBytes) throws IOException {
+  private static Load open(Trial run, int recordBytes, double rate) throws IOException {
     Payload batch = Payload.random(recordBytes, BATCH_RECORDS);
-    return BatchLoad.paced(batch, (double) RATE / BATCH_RECORDS, BatchLoad.PARTITIONS, 1).open(run);
+    return BatchLoad.paced(batch, rate / BATCH_RECORDS, BatchLoad.PARTITIONS, 1).open(run);
   }
 
-  private static Measurement step(Trial run, int recordBytes) throws IOException {
+  private static Measurement step(Trial run, int recordBytes, double rate) throws IOException {
     run.settle();
     try (Trial step = run.nested()) {
-      Load load = open(step, recordBytes);
+      Load load = open(step, recordBytes, rate);
       // In a full run, as long as the interval of Millrace's flushes.
       Limit limit = Limit.seconds(2 * run.scale().seconds());
       Figures figures = recordBytes == FIRST_BYTES ? load.figures() : Figures.APPLICATION;
@@ -65,8 +67,7 @@ public final class Million implements Runner {
   }
 
   /// Doubles the size while it is sustained, and then bisects. The result is 0 if none is.
-  static Measurement search(Probe probe) throws IOException {
-    Measurement first = probe.at(FIRST_BYTES);
+  static Measurement search(Measurement first, Probe probe) throws IOException {
     Measurement result = first;
     int passed = 0;
     int failed = 0;

@@ -11,10 +11,12 @@ import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Figures;
 import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
+import io.millrace.benchmark.row.Unsaturated;
 import io.millrace.toolkit.load.LoadRun;
 import io.millrace.toolkit.load.Step;
 import io.millrace.toolkit.load.client.LoadShape;
 import io.millrace.toolkit.load.client.Verdict;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 
@@ -25,12 +27,15 @@ public final class CheckoutLoad {
   private static final Figures FIGURES =
       Figures.LATENCY
           .and(Metric.RECORDS_PER_SECOND, Metric.REQUESTS_PER_SECOND, Metric.CPU_PERCENT)
-          .and(Metric.CPU_MICROS_PER_RECORD, Metric.CPU_MICROS_PER_REQUEST);
+          .and(Metric.CPU_MICROS_PER_RECORD, Metric.CPU_MICROS_PER_REQUEST, Metric.IDLE_CORES);
 
   private final LoadRun generator;
   private final LoadShape shape;
   private final int rate;
   private int kills;
+
+  /// 0 before the first kill.
+  private double killRate;
 
   public CheckoutLoad(Trial trial, LoadShape shape, int rate) {
     this.shape = shape;
@@ -42,21 +47,25 @@ public final class CheckoutLoad {
   }
 
   public Runner steady() {
-    return this::measure;
+    return Runner.of(this::measure, run -> Unsaturated.forKafka(run, rate, at -> measure(run, at)));
   }
 
-  /// Kills one node per run, as the orders begin. The longest latency is the gap.
+  /// Kills one node per run, as the orders begin. The longest latency is the gap. Kafka gets a rate
+  /// that it can carry.
   public Runner throughKill() {
     return Runner.of(
         this::measure,
         run -> {
+          if (killRate == 0) {
+            killRate = run.isKafka() ? carriedRate(run) : rate;
+          }
           BrokerUnderTest node = run.cluster().node(kills++ % run.cluster().size() + 1);
           run.onClose(() -> run.admin().topic(generator.topic()).awaitInSync());
           run.onClose(node::ensureRunning);
           var otherWork = new OtherWork();
           Step step =
               generator.run(
-                  rate,
+                  killRate,
                   seconds(run),
                   () -> {
                     if (node.isRunning()) {
@@ -64,15 +73,26 @@ public final class CheckoutLoad {
                     }
                     return false;
                   });
-          var values = Map.of(Metric.GAP_MAX_MS, step.maxMs(), Metric.P99_MS, step.p99Ms());
+          var values =
+              Map.of(
+                  Metric.GAP_MAX_MS,
+                  step.maxMs(),
+                  Metric.P99_MS,
+                  step.p99Ms(),
+                  Metric.RECORDS_PER_SECOND,
+                  killRate);
           return new Measurement(values, otherWork.share(), account());
         });
   }
 
   Measurement measure(Trial run) {
+    return measure(run, rate);
+  }
+
+  private Measurement measure(Trial run, double ordersPerSecond) {
     long commitsBefore = generator.commit();
     Meter meter = run.meter();
-    Step step = generator.run(rate, seconds(run));
+    Step step = generator.run(ordersPerSecond, seconds(run));
     Usage usage = meter.stop();
     run.note(step.description());
     var outcome =
@@ -83,6 +103,12 @@ public final class CheckoutLoad {
             step.seconds(),
             generator.latencyMicros());
     return FIGURES.measure(usage, outcome).noting(account());
+  }
+
+  private double carriedRate(Trial run) throws IOException {
+    return Unsaturated.add(measure(run), rate, at -> measure(run, at))
+        .values()
+        .getOrDefault(Metric.UNSATURATED_RECORDS_PER_SECOND, (double) rate);
   }
 
   private static double seconds(Trial run) {

@@ -4,12 +4,14 @@ import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.load.Outcome;
 import io.millrace.benchmark.load.SteadyLoad;
 import io.millrace.benchmark.proc.Meter;
+import io.millrace.benchmark.proc.OtherWork;
 import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Figures;
 import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
+import io.millrace.benchmark.row.Unsaturated;
 import io.millrace.toolkit.load.LoadRun;
 import io.millrace.toolkit.load.RateSearch;
 import io.millrace.toolkit.load.Step;
@@ -61,7 +63,11 @@ public final class FleetLoad implements SteadyLoad {
 
   /// Also measures the latency at a low rate, and the highest rate with a p99 below 10 ms.
   public Runner searching() {
-    return Runner.of(paced(RATE)::warmUp, _ -> search(measure(RATE, seconds())).noting(check()));
+    return Runner.of(
+        paced(RATE)::warmUp,
+        run ->
+            search(Unsaturated.forKafka(run, RATE, rate -> measure(rate, seconds())))
+                .noting(check()));
   }
 
   /// In a full run, as long as the interval of Millrace's flushes.
@@ -88,9 +94,10 @@ public final class FleetLoad implements SteadyLoad {
   }
 
   private Measurement search(Measurement fixed) {
-    if (trial.withholdsLatency(fixed)) {
+    if (trial.isColdKafka(fixed)) {
       return fixed;
     }
+    var otherWork = new OtherWork();
     double lowMs = measure(LOW_RATE, seconds() / 2).value(Metric.P99_MS);
     double lower = lowMs < SEARCH.targetMs() ? RATE / 2.0 : SEARCH.minRate();
     double first = fixed.value(Metric.P99_MS) < SEARCH.targetMs() ? 2 * RATE : lower;
@@ -98,6 +105,7 @@ public final class FleetLoad implements SteadyLoad {
     return fixed
         .with(Metric.LOW_RATE_P99_MS, lowMs)
         .with(Metric.RATE_WITHIN_10_MS, found.rate())
+        .disturbedBy(otherWork.share())
         .noting(found.description());
   }
 
@@ -112,6 +120,11 @@ public final class FleetLoad implements SteadyLoad {
     hasEnded = false;
     generator.run(rate, MAX_SECONDS, () -> report(isLast));
     return check();
+  }
+
+  @Override
+  public double p99Ms() {
+    return generator.latencyMicros().getValueAtPercentile(99) / 1e3;
   }
 
   private boolean report(DoublePredicate isLast) {

@@ -35,6 +35,7 @@ public final class KeyedClients implements SteadyLoad {
   private final Limit limit;
   private final JavaProducers producers;
   private final List<ConsumerGroup> groups = new ArrayList<>();
+  private final Histogram runMicros = new Histogram(3);
 
   public KeyedClients(Trial trial, KeyedLoad load) {
     this.load = load;
@@ -99,6 +100,7 @@ public final class KeyedClients implements SteadyLoad {
   @Override
   public String runUntil(double rate, DoublePredicate isLast) {
     takeLatencies();
+    runMicros.reset();
     try (Background sending = producers.start(rate)) {
       long dueNanos = System.nanoTime();
       Histogram second;
@@ -107,9 +109,17 @@ public final class KeyedClients implements SteadyLoad {
         Waits.sleep(Duration.ofNanos(dueNanos - System.nanoTime()));
         sending.check();
         second = takeLatencies();
+        runMicros.add(second);
       } while (!isLast.test(
           second.getTotalCount() == 0 ? Double.NaN : second.getValueAtPercentile(99) / 1e3));
     }
-    return awaitAll();
+    String checked = awaitAll();
+    runMicros.add(takeLatencies());
+    return checked;
+  }
+
+  @Override
+  public double p99Ms() {
+    return runMicros.getValueAtPercentile(99) / 1e3;
   }
 }

@@ -2,16 +2,15 @@ package io.millrace.benchmark.keyed;
 
 import io.millrace.admin.text.Counts;
 import io.millrace.benchmark.report.Measurement;
-import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Load;
 import io.millrace.benchmark.row.LoadRunner;
 import io.millrace.benchmark.row.Nodes;
 import io.millrace.benchmark.row.Row;
 import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
+import io.millrace.benchmark.row.Unsaturated;
 import java.io.IOException;
 import java.util.Locale;
-import java.util.function.DoubleFunction;
 
 /// An open loop of idempotent Java producers with `acks=all`. Clients keep their other defaults,
 /// including `linger.ms=5`.
@@ -22,11 +21,6 @@ import java.util.function.DoubleFunction;
 public record KeyedLoad(int rate, int recordBytes, int partitions, int groups, int clients)
     implements Row {
   public static final KeyedLoad PRODUCTION = new KeyedLoad(5_000, 1_000, 200, 2, 1);
-  private static final double IDLE_CORES = 0.5;
-  private static final int MAX_HALVINGS = 3;
-
-  /// If other programs take more of the machine, they are the reason that it is not idle.
-  private static final double MAX_FOREIGN = 0.25;
 
   /// Records of 1 KiB with one consumer.
   public static KeyedLoad plain(int rate) {
@@ -49,8 +43,7 @@ public record KeyedLoad(int rate, int recordBytes, int partitions, int groups, i
     return load.check().apply(load.measure(run));
   }
 
-  /// Latency on a saturated machine is mostly the wait for a core. So this also reports it at a
-  /// rate that leaves half a core idle.
+  /// Also reports the [Unsaturated] latency of every broker.
   public Runner unsaturated(Trial trial) {
     var connected = new KeyedClients(trial, this);
     LoadRunner full = connected.at(rate)::warmed;
@@ -58,22 +51,10 @@ public record KeyedLoad(int rate, int recordBytes, int partitions, int groups, i
         full::warmUp,
         run -> {
           Measurement first = full.run(run);
-          return run.withholdsLatency(first)
+          return run.isColdKafka(first)
               ? first
-              : withUnsaturatedLatency(first, lower -> connected.at(lower).measure(run));
+              : Unsaturated.add(first, rate, lower -> connected.at(lower).measure(run));
         });
-  }
-
-  Measurement withUnsaturatedLatency(Measurement full, DoubleFunction<Measurement> atRate) {
-    Measurement last = full;
-    for (int halvings = 1; last.value(Metric.IDLE_CORES) < IDLE_CORES; halvings++) {
-      if (halvings > MAX_HALVINGS || last.noisy(MAX_FOREIGN)) {
-        return full;
-      }
-      last = atRate.apply((double) rate / (1 << halvings));
-    }
-    return full.with(Metric.UNSATURATED_RECORDS_PER_SECOND, last.value(Metric.RECORDS_PER_SECOND))
-        .with(Metric.UNSATURATED_P99_MS, last.value(Metric.P99_MS));
   }
 
   public String description() {

@@ -14,4 +14,7 @@ public interface SteadyLoad {
   /// @return a description of the check
   /// @throws LoadException if a record is lost or duplicated
   String runUntil(double rate, DoublePredicate isLast);
+
+  /// Of all records of the last [#runUntil].
+  double p99Ms();
 }

@@ -56,6 +56,11 @@ public record Measurement(
     return new Measurement(values, share, checked, threadCosts, latency);
   }
 
+  /// A run of several steps is as noisy as its noisiest one.
+  public Measurement disturbedBy(double share) {
+    return withForeign(Math.max(foreign, share));
+  }
+
   public Measurement withLatency(TimePlot plot) {
     return new Measurement(values, foreign, checked, threadCosts, plot);
   }

@@ -90,13 +90,6 @@ public enum Metric {
     return unit.equals("MB/s") || unit.equals("1/s") || this == LARGEST_RECORD_BYTES;
   }
 
-  /// Whether it is a latency of records, or derived from one. Time-outs determine a failover's gap.
-  boolean isLatency() {
-    return (unit.equals("ms") && !label.startsWith("gap"))
-        || this == RATE_WITHIN_10_MS
-        || this == SETTLE_SECONDS;
-  }
-
   /// Which percentile of the runs the table shows: of most the median, 50.
   int percentile() {
     return percentile;

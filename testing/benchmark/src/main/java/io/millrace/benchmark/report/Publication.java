@@ -13,17 +13,19 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The published rows of one report as a Markdown page and an SVG plot. Neither shows a figure from
-/// failed or noisy runs. No file has a latency of Kafka unless its JIT compilation had settled.
+/// The published rows of one report as a Markdown table and an SVG plot. Neither shows a figure
+/// from failed or noisy runs, or from a second build. A row is *complete* if every broker has all
+/// its figures; the next run repeats the others.
 public final class Publication {
   private static final String NAME = "benchmark-results";
-
   private static final String KAFKA = "kafka";
+  private static final String FLOOR = "floor";
 
   /// The conditions that may differ between the rows of one publication, and their text if they do.
   private static final Map<String, String> PER_ROW =
@@ -32,17 +34,14 @@ public final class Publication {
           "runs", "quiet ones, in turns; each workload has their number");
 
   private final Report report;
+  private final List<String> brokers;
   private final List<String> columns;
   private final Map<PublishedRow, Report.Row> rows = new EnumMap<>(PublishedRow.class);
 
-  Publication(Report measured) {
-    int kafka = measured.brokers().indexOf(KAFKA);
-    report =
-        new Report(
-            measured.conditions(),
-            measured.brokers(),
-            measured.rows().stream().map(row -> withoutColdLatency(row, kafka)).toList());
-    columns = Stream.concat(report.brokers().stream(), Stream.of("floor")).toList();
+  public Publication(Report report) {
+    this.report = report;
+    brokers = report.brokers().stream().filter(it -> !it.equals(Report.OTHER_BUILD)).toList();
+    columns = Stream.concat(brokers.stream(), Stream.of(FLOOR)).toList();
     for (PublishedRow published : PublishedRow.values()) {
       report.rows().stream()
           .filter(row -> row.name().equals(published.rowName()))
@@ -50,37 +49,57 @@ public final class Publication {
     }
   }
 
-  private static Report.Row withoutColdLatency(Report.Row row, int kafka) {
-    List<RunLog> logs = new ArrayList<>(row.logs());
-    if (kafka >= 0 && !logs.get(kafka).isWarm()) {
-      logs.set(kafka, logs.get(kafka).withoutLatency());
-    }
-    return new Report.Row(row.name(), row.title(), logs, row.floor());
+  /// The rows in the directory, if they are of the machine, brokers and build of `now`.
+  public static Report read(Path directory, Report now, double noiseLimit) throws IOException {
+    Path file = directory.resolve(NAME + ".json");
+    JsonNode stored = JSON.readTree(Files.exists(file) ? Files.readString(file) : "{}");
+    Map<String, String> before = new LinkedHashMap<>();
+    stored
+        .path("conditions")
+        .properties()
+        .forEach(it -> before.put(it.getKey(), it.getValue().asText()));
+    boolean isComparable =
+        before.keySet().equals(now.conditions().keySet())
+            && now.conditions().entrySet().stream()
+                .allMatch(it ->
+                    PER_ROW.containsKey(it.getKey())
+                        || it.getValue().equals(before.get(it.getKey())));
+    Stream<JsonNode> rows = isComparable ? stored.path("rows").valueStream() : Stream.empty();
+    return new Report(
+        before,
+        now.brokers(),
+        rows.map(it -> Json.readRow(it, now.brokers(), noiseLimit)).toList());
   }
 
-  /// Writes the files. Their other rows stay if they are of the same machine, brokers and build.
+  /// Writes the files. The other rows that [#read] finds stay.
   public static void update(Path directory, Report report) throws IOException {
-    Path file = directory.resolve(NAME + ".json");
-    JsonNode earlier = JSON.readTree(Files.exists(file) ? Files.readString(file) : "{}");
-    JsonNode before = earlier.path("conditions");
-    Map<String, String> conditions = new LinkedHashMap<>(report.conditions());
+    Report earlier = read(directory, report, report.rows().getFirst().logs().getFirst().noiseLimit);
     List<Report.Row> all = new ArrayList<>(report.rows());
-    boolean isComparable =
-        before.size() == conditions.size()
-            && conditions.keySet().stream()
-                .allMatch(it ->
-                    PER_ROW.containsKey(it) || before.path(it).asText().equals(conditions.get(it)));
-    for (JsonNode row : earlier.path("rows")) {
-      if (isComparable
-          && all.stream().noneMatch(it -> it.name().equals(row.path("name").asText()))) {
-        all.add(Json.readRow(row, report.brokers(), all.getFirst().logs().getFirst().noiseLimit));
+    for (Report.Row row : earlier.rows()) {
+      if (all.stream().noneMatch(it -> it.name().equals(row.name()))) {
+        all.add(row);
       }
     }
+    Map<String, String> conditions = new LinkedHashMap<>(report.conditions());
     if (all.size() > report.rows().size()) {
       conditions.replaceAll((name, now) ->
-          before.path(name).asText().equals(now) ? now : PER_ROW.getOrDefault(name, now));
+          now.equals(earlier.conditions().get(name)) ? now : PER_ROW.getOrDefault(name, now));
     }
     new Publication(new Report(conditions, report.brokers(), all)).write(directory);
+  }
+
+  /// The published rows of the report that are complete, or those that are not.
+  public List<Report.Row> rows(boolean complete) {
+    return rows.entrySet().stream()
+        .filter(it -> isComplete(it.getKey()) == complete)
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  private boolean isComplete(PublishedRow row) {
+    return brokers.stream()
+        .allMatch(
+            it -> row.metrics.stream().allMatch(metric -> figure(row, it, metric).isPresent()));
   }
 
   /// Also writes all runs of all rows as JSON.
@@ -93,51 +112,49 @@ public final class Publication {
   String markdown() {
     var page =
         new StringBuilder("# Benchmark results\n\nGenerated by `millrace bench --publish`.\n\n");
-    report.conditions().forEach((name, value) -> page.append("- %s: %s\n".formatted(name, value)));
-    page.append("\n![The first metric of each row](%s.svg)\n\n".formatted(NAME));
     page.append("| row | median | %s |\n".formatted(String.join(" | ", columns)));
     page.append("|---|---").append("|---:".repeat(columns.size())).append("|\n");
-    rows.forEach((published, row) -> {
-      for (Metric metric : published.metrics) {
-        String name = metric == published.metrics.getFirst() ? "`" + row.name() + "`" : "";
+    for (PublishedRow row : rows.keySet()) {
+      for (Metric metric : row.metrics) {
+        String name = metric == row.metrics.getFirst() ? "`" + row.rowName() + "`" : "";
         String cells =
-            columns.stream()
-                .map(column -> cell(log(row, column), metric))
-                .collect(Collectors.joining(" | "));
+            columns.stream().map(it -> cell(row, it, metric)).collect(Collectors.joining(" | "));
         page.append("| %s | %s, %s | %s |\n".formatted(name, metric.label(), metric.unit(), cells));
       }
-    });
-    page.append(
-        "\n† JIT compilation took more than %.0f %% of the broker's CPU time. Kafka is then not warm, and its latencies are left out.\n\n## Workloads\n\n"
-            .formatted(Measurement.WARM_JIT_PERCENT));
-    rows.values().forEach(row -> describe(row, page));
-    return page.toString();
-  }
-
-  private void describe(Report.Row row, StringBuilder page) {
-    String runs = Counts.of(row.logs().getFirst().quiet().size(), "run");
-    page.append("- `%s`, %s: %s\n".formatted(row.name(), runs, row.title()));
-    for (String column : columns) {
-      if (log(row, column) instanceof RunLog log
-          && log.isResult()
-          && !log.threadCosts().isEmpty()) {
-        page.append("  - %s, CPU s/GB by thread: %s\n".formatted(column, Table.threadCosts(log)));
-      }
     }
+    if (page.indexOf("†") >= 0) {
+      page.append(
+          "\n† JIT compilation still took more than %.0f %% of the broker's CPU time.\n"
+              .formatted(Measurement.WARM_JIT_PERCENT));
+    }
+    if (brokers.contains(KAFKA)) {
+      page.append(
+          "\nLatencies are those at the rate in the same row and column. Kafka's rate is halved until"
+              + " half a core is idle. CPU is measured at the workload's full rate.\n");
+    }
+    page.append("\n![The first metric of each row](%s.svg)\n\n## Workloads\n\n".formatted(NAME));
+    for (Report.Row row : rows.values()) {
+      String runs = Counts.of(row.logs().getFirst().quiet().size(), "run");
+      page.append("- `%s`, %s: %s\n".formatted(row.name(), runs, row.title()));
+    }
+    page.append("\n## Conditions\n\n");
+    Map<String, String> conditions = new LinkedHashMap<>(report.conditions());
+    conditions.keySet().removeAll(List.of(Report.OTHER_BUILD, Report.OTHER_BUILD + "_jvm"));
+    conditions.forEach((name, value) -> page.append("- %s: %s\n".formatted(name, value)));
+    return page.toString();
   }
 
   String svg() {
     var plot = new BarPlot();
-    rows.forEach((published, row) -> {
-      Metric metric = published.metrics.getFirst();
+    for (PublishedRow row : rows.keySet()) {
+      Metric metric = row.metrics.getFirst();
       List<BarPlot.Bar> bars = new ArrayList<>();
       List<double[]> latencies = new ArrayList<>();
       for (String column : columns) {
         if (log(row, column) instanceof RunLog log) {
-          bars.add(
-              new BarPlot.Bar(
-                  column + ": " + cell(log, metric),
-                  log.isResult() ? log.figure(metric).orElse(0) : 0));
+          OptionalDouble figure = figure(row, column, metric);
+          String label = figure.isEmpty() ? "" : column + ": " + cell(row, column, metric);
+          bars.add(new BarPlot.Bar(label, figure.orElse(0)));
           latencies.add(
               log.latency()
                   .filter(_ -> log.isResult())
@@ -146,31 +163,34 @@ public final class Publication {
         }
       }
       plot.addGroup(
-          row.name(),
+          row.rowName(),
           "%s, %s (%s is better)"
               .formatted(metric.label(), metric.unit(), metric.moreIsBetter() ? "more" : "less"),
           bars);
       plot.addLatencies(latencies);
-    });
+    }
     return plot.svg();
   }
 
-  private @Nullable RunLog log(Report.Row row, String column) {
-    int broker = report.brokers().indexOf(column);
-    return broker < 0 ? row.floor() : row.logs().get(broker);
+  private @Nullable RunLog log(PublishedRow published, String column) {
+    Report.Row row = Objects.requireNonNull(rows.get(published));
+    return column.equals(FLOOR) ? row.floor() : row.logs().get(report.brokers().indexOf(column));
   }
 
-  private static String cell(@Nullable RunLog log, Metric metric) {
-    if (log == null) {
+  private OptionalDouble figure(PublishedRow row, String column, Metric metric) {
+    return log(row, column) instanceof RunLog log && log.isResult()
+        ? log.figure(column.equals(KAFKA) ? row.forKafka(metric) : metric)
+        : OptionalDouble.empty();
+  }
+
+  /// A 0 comes from a search in which no rate met the target. For the floor, that measures the
+  /// host.
+  private String cell(PublishedRow row, String column, Metric metric) {
+    OptionalDouble figure = figure(row, column, metric);
+    if (figure.isEmpty() || (figure.getAsDouble() == 0 && column.equals(FLOOR))) {
       return "";
     }
-    OptionalDouble figure = log.figure(metric);
-    if (log.isResult() && figure.isEmpty() && metric.isLatency() && !log.isWarm()) {
-      return "not warm";
-    }
-    if (!log.isResult() || figure.isEmpty()) {
-      return "no result";
-    }
-    return metric.format(figure.getAsDouble()) + (log.includesCompilation() ? " †" : "");
+    String text = figure.getAsDouble() == 0 ? "none" : metric.format(figure.getAsDouble());
+    return log(row, column) instanceof RunLog log && log.includesCompilation() ? text + " †" : text;
   }
 }

@@ -2,7 +2,6 @@ package io.millrace.benchmark.report;
 
 import io.millrace.admin.plot.TimePlot;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,24 +94,6 @@ public final class RunLog {
   /// Whether the JIT compilers were still busy in the measured runs.
   boolean includesCompilation() {
     return figure(Metric.JIT_PERCENT).orElse(0) > Measurement.WARM_JIT_PERCENT;
-  }
-
-  /// Whether JIT compilation is known to have settled.
-  boolean isWarm() {
-    return figure(Metric.JIT_PERCENT).isPresent() && !includesCompilation();
-  }
-
-  /// A copy without the latencies, and without the texts that quote them.
-  RunLog withoutLatency() {
-    var copy = new RunLog(noiseLimit);
-    copy.failures.addAll(failures);
-    for (Measurement run : runs) {
-      Map<Metric, Double> values = new EnumMap<>(run.values());
-      boolean hadLatency = values.keySet().removeIf(Metric::isLatency);
-      copy.add(
-          hadLatency ? new Measurement(values, run.foreign(), "not warm", run.threadCosts()) : run);
-    }
-    return copy;
   }
 
   private List<Measurement> counted() {

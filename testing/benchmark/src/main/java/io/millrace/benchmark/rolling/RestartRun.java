@@ -53,6 +53,7 @@ final class RestartRun {
     return new Measurement(
             Map.of(
                 Metric.RECORDS_PER_SECOND, rate,
+                Metric.P99_MS, load.p99Ms(),
                 Metric.UNDISTURBED_P99_MS, series.undisturbedMs(),
                 Metric.WORST_P99_MS, series.worstMs(),
                 Metric.SETTLE_SECONDS, Math.max(0, calmSince - log.lastNodeSecond())),

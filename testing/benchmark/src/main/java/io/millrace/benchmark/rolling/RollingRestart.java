@@ -9,7 +9,8 @@ import io.millrace.benchmark.row.Figures;
 import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
 
-/// Measures the worst second of a rolling restart, and the time until latency has settled.
+/// Measures the p99 of a rolling restart, that of its worst second, and the time until latency has
+/// settled.
 ///
 /// A saturated machine would show only queueing. So the rate is limited by the number of cores, and
 /// Kafka's is halved until half a core is idle. Builds of Millrace always get the same rate.
@@ -33,7 +34,7 @@ public record RollingRestart(SteadyLoad load, double maxRate) implements Runner 
     double rate = maxRate;
     Usage usage = probe(run, rate);
     Measurement before = Figures.of(Metric.JIT_PERCENT).measure(usage);
-    if (run.withholdsLatency(before)) {
+    if (run.isColdKafka(before)) {
       return before;
     }
     for (int i = 0; run.isKafka() && i < MAX_HALVINGS && idleCores(usage) < IDLE_CORES; i++) {

@@ -110,9 +110,15 @@ public final class Trial implements AutoCloseable {
     return product.name().equals(KafkaBroker.NAME);
   }
 
-  /// Whether further latencies need no measurement, since those of a cold Kafka are not published.
-  public boolean withholdsLatency(Measurement run) {
-    return isPublished && isKafka() && run.value(Metric.JIT_PERCENT) > Measurement.WARM_JIT_PERCENT;
+  public boolean isPublished() {
+    return isPublished;
+  }
+
+  /// Whether Kafka was still compiling in a run that is to be published. Such a run is repeated.
+  public boolean isColdKafka(Measurement run) {
+    return isPublished
+        && isKafka()
+        && run.values().getOrDefault(Metric.JIT_PERCENT, 0.0) > Measurement.WARM_JIT_PERCENT;
   }
 
   public Scale scale() {

@@ -13,10 +13,12 @@ class MillionTest {
   @ParameterizedTest
   @CsvSource({"5, 0", "60, 56", "170, 162", "5000, 1000"})
   void findsTheLargestSustainedSize(double capacity, double found) throws IOException {
-    Measurement result =
-        Million.search(bytes ->
+    Million.Probe probe =
+        bytes ->
             new Measurement(Map.of(Metric.P99_MS, bytes / 10.0), 0, "")
-                .with(Metric.RECORDS_PER_SECOND, 1e6 * Math.min(1, capacity / bytes)));
+                .with(Metric.RECORDS_PER_SECOND, 1e6 * Math.min(1, capacity / bytes));
+
+    Measurement result = Million.search(probe.at(100), probe);
 
     assertThat(result.values())
         .containsEntry(Metric.LARGEST_RECORD_BYTES, found)

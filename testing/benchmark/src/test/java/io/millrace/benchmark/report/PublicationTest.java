@@ -18,8 +18,7 @@ class PublicationTest {
 
     assertThat(publication.markdown())
         .contains(
-            "| `production` | broker CPU, s/GB | 10.000 | 20.000 † | 4.000 |",
-            "millrace, CPU s/GB by thread: loop 10.00");
+            "| `production` | broker CPU, s/GB | 10.000 | 20.000 † | 4.000 |", "† JIT compilation");
     assertThat(publication.svg())
         .containsSubsequence(
             "width='185'",
@@ -36,10 +35,8 @@ class PublicationTest {
     failed.fail("a record is missing");
     Publication publication = publication(log(10, 1, 0), log(77, 1, 0.5), failed);
 
-    assertThat(publication.markdown())
-        .contains("| 10.000 | no result | no result |")
-        .doesNotContain("77.0");
-    assertThat(publication.svg()).contains("kafka: no result").doesNotContain("77.0");
+    assertThat(publication.markdown()).contains("| 10.000 |  |  |").doesNotContain("77.0");
+    assertThat(publication.svg()).doesNotContain("kafka", "77.0");
   }
 
   @Test
@@ -48,7 +45,7 @@ class PublicationTest {
     var plot = new TimePlot("p99", "ms", true, 1, p99Ms, List.of(new TimePlot.Mark(1, "a stop")));
     var log = new RunLog(0.1);
     log.add(new Measurement(Map.of(Metric.WORST_P99_MS, 1_000.0), 0, "").withLatency(plot));
-    var row = new Report.Row("rolling-restart-fleet", "", List.of(log));
+    var row = new Report.Row("rolling-restart-production", "", List.of(log));
     var report = new Report(Map.of(), List.of("millrace"), List.of(row));
 
     assertThat(new Publication(report).svg()).contains("points='290,136 475,88 567,160'");
@@ -62,51 +59,86 @@ class PublicationTest {
   }
 
   @Test
-  void onlyAWarmKafkaHasLatencies(@TempDir Path directory) throws IOException {
-    Publication.update(directory, latencies("a", "paced-1k", 30));
-    assertThat(directory.resolve("benchmark-results.md"))
-        .content()
-        .contains("| 1.000 † | not warm |");
-    assertThat(directory.resolve("benchmark-results.json")).content().doesNotContain("106");
+  void kafkasLatencyIsThatAtTheRateThatItCarries() {
+    assertThat(new Publication(paced("a", "production", true)).markdown())
+        .contains("|  | records, 1/s | 4,000 | 500 |", "|  | latency p99, ms | 1.000 | 18.000 |")
+        .doesNotContain("106");
+  }
 
-    Publication.update(directory, latencies("a", "paced-1k", 2));
-    assertThat(directory.resolve("benchmark-results.md")).content().contains("| 1.000 | 106.000 |");
+  @Test
+  void showsNeitherASecondBuildNorAFloorOfZero() {
+    RunLog found = logOf(new Measurement(Map.of(Metric.RATE_WITHIN_10_MS, 3_000.0), 0, ""));
+    RunLog none = logOf(new Measurement(Map.of(Metric.RATE_WITHIN_10_MS, 0.0), 0, ""));
+    var report =
+        new Report(
+            Map.of("other", "Millrace", "other_jvm", "-Xmx1g"),
+            List.of("millrace", Report.OTHER_BUILD, "kafka"),
+            List.of(new Report.Row("fleet", "", List.of(found, found, none), none)));
+
+    assertThat(new Publication(report).markdown())
+        .contains("| row | median | millrace | kafka | floor |", "1/s | 3,000 | none |  |")
+        .doesNotContain("other");
+    assertThat(new Publication(report).svg()).doesNotContain("other");
+  }
+
+  @Test
+  void theNextRunSkipsOnlyCompleteRowsOfTheSameBuild(@TempDir Path directory) throws IOException {
+    Publication.update(directory, paced("a", "production", true));
+    Publication.update(directory, paced("a", "million", false));
+
+    var same = new Publication(Publication.read(directory, paced("a", "fan-out", true), 0.1));
+    assertThat(same.rows(true)).map(Report.Row::name).containsExactly("production");
+    assertThat(same.rows(false)).map(Report.Row::name).containsExactly("million");
+    assertThat(Publication.read(directory, paced("b", "fan-out", true), 0.1).rows()).isEmpty();
   }
 
   @Test
   void keepsEarlierRowsOnlyOfTheSameBuild(@TempDir Path directory) throws IOException {
     Path page = directory.resolve("benchmark-results.md");
-    Publication.update(directory, latencies("a", "paced-1k", 2));
-    Publication.update(directory, latencies("a", "fleet", 2));
+    Publication.update(directory, paced("a", "million", true));
+    Publication.update(directory, paced("a", "fleet", true));
     assertThat(page)
         .content()
-        .contains("`fleet`", "| `paced-1k` | latency p99, ms | 1.000 | 106.000 |");
+        .contains("`fleet`", "| `million` | broker CPU, s/GB | 3.000 | 3.000 |");
 
-    Publication.update(directory, latencies("b", "fleet", 2));
-    assertThat(page).content().contains("`fleet`").doesNotContain("paced-1k");
+    Publication.update(directory, paced("b", "fleet", true));
+    assertThat(page).content().contains("`fleet`").doesNotContain("million");
   }
 
   @Test
   void eachRowStatesItsRuns(@TempDir Path directory) throws IOException {
-    for (String row : List.of("paced-1k", "fleet", "fetch")) {
-      Report one = latencies("a", row, 2);
+    for (String row : List.of("million", "fleet", "fan-out")) {
+      Report one = paced("a", row, true);
       Publication.update(directory, new Report(Map.of("runs", row), one.brokers(), one.rows()));
     }
     assertThat(directory.resolve("benchmark-results.md"))
         .content()
         .contains("- runs: quiet ones, in turns; each workload has their number\n")
-        .contains("- `paced-1k`, 1 run:", "- `fetch`, 1 run:");
+        .contains("- `million`, 1 run:", "- `fan-out`, 1 run:");
   }
 
-  private static Report latencies(String build, String row, double jitPercent) {
-    List<RunLog> logs = List.of(new RunLog(0.1), new RunLog(0.1));
-    var run = new Measurement(Map.of(Metric.JIT_PERCENT, jitPercent), 0, "");
-    logs.getFirst().add(run.with(Metric.P99_MS, 1));
-    logs.getLast().add(run.with(Metric.P99_MS, 106).noting("p99 106 ms"));
+  /// @param isCarried whether Kafka has carried a lower rate
+  private static Report paced(String build, String row, boolean isCarried) {
+    var run =
+        new Measurement(
+            Map.of(Metric.CPU_SECONDS_PER_GB, 3.0, Metric.RECORDS_PER_SECOND, 4_000.0), 0, "");
+    Measurement kafka = run.with(Metric.P99_MS, 106);
+    if (isCarried) {
+      kafka =
+          kafka
+              .with(Metric.UNSATURATED_RECORDS_PER_SECOND, 500)
+              .with(Metric.UNSATURATED_P99_MS, 18);
+    }
     return new Report(
         Map.of("build", build),
         List.of("millrace", "kafka"),
-        List.of(new Report.Row(row, "", logs)));
+        List.of(new Report.Row(row, "", List.of(logOf(run.with(Metric.P99_MS, 1)), logOf(kafka)))));
+  }
+
+  private static RunLog logOf(Measurement run) {
+    var log = new RunLog(0.1);
+    log.add(run);
+    return log;
   }
 
   private static Publication publication(RunLog millrace, RunLog kafka, RunLog floor) {
