@@ -27,6 +27,13 @@ final class CertificateHealth {
         CertificateHealth::problems);
   }
 
+  /// Whether this check was skipped only because a node runs an earlier release.
+  static boolean isUnsupported(Diagnosis.Skipped skipped) {
+    return skipped.check().equals(NAME)
+        && (skipped.reason().equals(Observations.UNSUPPORTED)
+            || skipped.reason().endsWith(ClusterReport.UNSUPPORTED));
+  }
+
   /// The checks fail too if the client refuses the broker that it happens to ask.
   static void checkClient(HealthSnapshot snapshot, Findings findings) {
     if (snapshot.features().get(NAME) instanceof Observation.Unknown<?>(String reason)

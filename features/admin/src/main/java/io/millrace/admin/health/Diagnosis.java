@@ -114,15 +114,14 @@ public record Diagnosis(
   }
 
   /// The result of `health --strict`. A skipped check might have found a problem, but those of
-  /// applications never count. Nor does that of certificates, which a rolling upgrade from release
-  /// 0.7 skips.
+  /// applications never count. Nor does that of certificates on nodes of release 0.7, so that a
+  /// rolling upgrade can continue.
   public boolean strictlyHealthy() {
     return healthy()
         && whole()
         && skipped.stream()
             .allMatch(it ->
-                it.check.equals(ApplicationWarning.CHECK)
-                    || it.check.equals(CertificateHealth.NAME));
+                it.check.equals(ApplicationWarning.CHECK) || CertificateHealth.isUnsupported(it));
   }
 
   /// The verdict of `health --strict` in a line.

@@ -18,6 +18,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /// Collects [Observation]s with Kafka's admin client.
 public final class Observations {
+  static final String UNSUPPORTED = "the broker does not support this check";
 
   /// Enough for three reports that each wait for an unresponsive broker.
   private static final int TIMEOUT_MS = 10_000;
@@ -114,8 +115,7 @@ public final class Observations {
       case SslAuthenticationException _ when failure.getCause() instanceof Throwable cause ->
           failure.getMessage() + ": " + cause.getMessage();
       // Other brokers take the name of a management operation for the name of a topic.
-      case InvalidTopicException _, TopicAuthorizationException _ ->
-          "the broker does not support this check";
+      case InvalidTopicException _, TopicAuthorizationException _ -> UNSUPPORTED;
       default -> String.valueOf(failure.getMessage());
     };
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.credential.CertificateStatus;
 import io.millrace.admin.report.ShareLimitUsage;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -193,6 +194,30 @@ class DiagnosisTest {
     assertThat(judge().skipped())
         .containsExactly(new Diagnosis.Skipped("limits", "broker 2: timed out"));
     assertThat(judge().strictlyHealthy()).isFalse();
+  }
+
+  @Test
+  void onlyAnEarlierReleaseExcusesASkippedCheckOfCertificates() {
+    features.put(CertificateHealth.NAME, certificatesWithout(ClusterReport.UNSUPPORTED));
+    assertThat(judge().strictlyHealthy()).isTrue();
+    features.put(CertificateHealth.NAME, Observation.unknown(Observations.UNSUPPORTED));
+    assertThat(judge().strictlyHealthy()).isTrue();
+
+    features.put(CertificateHealth.NAME, certificatesWithout("timed out"));
+    assertThat(judge().strictlyHealthy()).isFalse();
+    features.put(CertificateHealth.NAME, Observation.unknown("the request timed out"));
+    assertThat(judge().strictlyHealthy()).isFalse();
+  }
+
+  private static Observation<FeatureCheck.Result> certificatesWithout(String reason) {
+    var check =
+        new FeatureCheck<>(
+            CertificateHealth.NAME,
+            CertificateStatus.OPERATION,
+            new NoParameters(),
+            _ -> List.of());
+    return Observation.of(
+        check.evaluate(new ClusterReport<>(new TreeMap<>(), new TreeMap<>(Map.of(2, reason)))));
   }
 
   @Test
