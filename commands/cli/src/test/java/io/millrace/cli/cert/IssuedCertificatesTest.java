@@ -39,4 +39,16 @@ class IssuedCertificatesTest {
       assertThat(copies).hasSize(2).noneMatch(Pem::hasKey);
     }
   }
+
+  @Test
+  void theDirectoryMayBeASymbolicLink() throws IOException {
+    var authority = new Authority(directory.resolve("real"));
+    authority.create("CA");
+    authority.issue("billing", List.of(), 10);
+    Path link = Files.createSymbolicLink(directory.resolve("prod"), authority.directory());
+
+    assertThat(new IssuedCertificates(link).all())
+        .flatExtracting(Entry::files)
+        .containsExactly(link.resolve("billing.pem"));
+  }
 }

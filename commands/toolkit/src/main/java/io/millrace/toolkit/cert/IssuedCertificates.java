@@ -5,6 +5,7 @@ import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.OwnerFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -65,7 +66,7 @@ public final class IssuedCertificates {
   /// All known certificates except those of CAs, by subject and then by expiry.
   public List<Entry> all() {
     Map<X509Certificate, List<Path>> found = new LinkedHashMap<>();
-    try (Stream<Path> walk = Files.walk(directory, 2)) {
+    try (Stream<Path> walk = Files.walk(directory, 2, FileVisitOption.FOLLOW_LINKS)) {
       for (Path file : walk.sorted().toList()) {
         boolean copy = file.startsWith(copies) && file.toString().endsWith(".crt");
         if (copy || file.toString().endsWith(".pem")) {
