@@ -67,6 +67,8 @@ public record LocalCredentials(
 
   /// Completes when this node refuses the certificate.
   CompletionStage<Boolean> confirm(CertificateId id) {
+    // No revocation can arrive for a malformed id.
+    var _ = CertificateId.parse(id.serial(), id.issuer());
     return await(() -> revocations.get().contains(id), "it has not received the revocation", POLLS);
   }
 
