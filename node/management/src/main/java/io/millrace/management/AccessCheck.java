@@ -7,14 +7,12 @@ import io.millrace.admin.text.InvalidInput;
 import io.millrace.security.Authorization;
 import io.millrace.security.Caller;
 import io.millrace.spi.management.OperationRegistry;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
 /// Serves `acl-check`. A denial is hypothetical, so it is not audited.
-///
-/// @param superUsers the value of `super.users`
-public record AccessCheck(Authorization authorization, String superUsers) {
+public record AccessCheck(Authorization authorization, List<String> superUsers) {
   public void register(OperationRegistry registry) {
     registry.read(
         AccessQuery.OPERATION,
@@ -31,10 +29,7 @@ public record AccessCheck(Authorization authorization, String superUsers) {
                   type,
                   name,
                   Authorization.Refusal.QUIET));
-      boolean listed =
-          Stream.of(superUsers.split(";"))
-              .map(String::strip)
-              .anyMatch(AclWords.principal(query.principal())::equals);
+      boolean listed = superUsers.contains(AclWords.principal(query.principal()));
       return new AccessQuery.Decision(decision.allowed(), listed && decision.allowed());
     } catch (InvalidInput e) {
       throw new InvalidRequestException(RequestParser.quote(String.valueOf(e.getMessage())), e);

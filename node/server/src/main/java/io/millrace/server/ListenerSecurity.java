@@ -20,6 +20,7 @@ import io.millrace.security.NodeCredentials;
 import io.millrace.security.RenewableTls;
 import io.millrace.security.SaslListener;
 import io.millrace.security.SaslMechanisms;
+import io.millrace.security.SuperUsers;
 import io.millrace.security.certificate.CrlFile;
 import io.millrace.security.certificate.Revocations;
 import io.millrace.server.certificate.CertificateChecks;
@@ -31,12 +32,11 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.KafkaException;
@@ -46,7 +46,6 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
-import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.metadata.publisher.ScramPublisher;
 import org.apache.kafka.network.SocketServerConfigs;
 import org.apache.kafka.security.CredentialProvider;
@@ -294,9 +293,7 @@ public final class ListenerSecurity {
     if (listener.role() != ListenerRole.BROKER) {
       return authentication(name);
     }
-    String superUsers =
-        Objects.toString(
-            config.values().originals().get(StandardAuthorizer.SUPER_USERS_CONFIG), "");
+
     var clients =
         new ClientListener(
             name.value(),
@@ -305,7 +302,7 @@ public final class ListenerSecurity {
                     instanceof List<?> enabled
                 ? enabled
                 : List.of(),
-            Stream.of(superUsers.split(";")).map(String::strip).collect(Collectors.toSet()),
+            Set.copyOf(SuperUsers.in(config.values().originals())),
             tls(name) instanceof RenewableTls tls ? tls : null);
     clientListeners.add(clients);
     return authentication(name).at(clients);

@@ -69,6 +69,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
+import io.millrace.security.SuperUsers;
 import io.millrace.server.certificate.CertificateWatch;
 import io.millrace.server.certificate.NodeRevocations;
 import io.millrace.spi.MetadataRows;
@@ -128,7 +129,7 @@ final class ManagementAssembly {
     this.peers = peers.brokers();
     this.image = image;
     this.access =
-        new AccessCheck(authorization, configs.node().properties().getOrDefault("super.users", ""));
+        new AccessCheck(authorization, SuperUsers.in(configs.node().values().originals()));
 
     loop = world.backgroundLoop("management");
     this.apis = configs.node().roles().broker() ? local : throughBroker();

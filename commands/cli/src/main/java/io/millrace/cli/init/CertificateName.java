@@ -1,5 +1,6 @@
 package io.millrace.cli.init;
 
+import io.millrace.security.SuperUsers;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.input.NodeProperties;
@@ -40,7 +41,7 @@ public record CertificateName(String commonName, boolean superUser, boolean rene
                     : new NodeFiles(plan, it).settings())
             .anyMatch(settings ->
                 !Collections.disjoint(
-                    NodeFiles.superUsers(settings), NodeFiles.principals(settings, common)));
+                    SuperUsers.in(settings), NodeFiles.principals(settings, common)));
     boolean forHost = plan.nodes().stream().anyMatch(it -> hosts.contains(it.host()));
     return new CertificateName(common, superUser, admin || (node && forHost));
   }

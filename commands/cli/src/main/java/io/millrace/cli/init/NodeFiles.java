@@ -6,6 +6,7 @@ import io.millrace.admin.text.Hosts;
 import io.millrace.cli.init.Plan.Listener;
 import io.millrace.cli.init.Plan.Node;
 import io.millrace.cli.node.FirstStart;
+import io.millrace.security.SuperUsers;
 import io.millrace.toolkit.CommandFailure;
 import java.io.IOException;
 import java.io.StringReader;
@@ -29,8 +30,6 @@ record NodeFiles(Plan plan, Node node) {
   static final String NODE = "node";
   static final String ADMIN = "admin";
 
-  static final String SUPER_USERS = "super.users";
-
   private static final int METRICS_PORT = 9404;
   private static final int MAX_PEERS = 5;
 
@@ -39,7 +38,7 @@ record NodeFiles(Plan plan, Node node) {
     List<String> lines = new ArrayList<>();
     Map<String, String> overrides = new LinkedHashMap<>(node.settings());
     if (plan.options().secure()) {
-      overrides.put(SUPER_USERS, superUsers());
+      overrides.put(SuperUsers.SETTING, superUsers());
     }
     String defaults =
         identity() + listeners() + durability() + monitoring(metricsToken) + security();
@@ -71,17 +70,10 @@ record NodeFiles(Plan plan, Node node) {
     return Stream.of(
             principals(node.settings(), plan.names().node()).stream(),
             principals(node.settings(), plan.names().admin()).stream(),
-            superUsers(node.settings()).stream())
+            SuperUsers.in(node.settings()).stream())
         .flatMap(Function.identity())
         .distinct()
         .collect(joining(";"));
-  }
-
-  static List<String> superUsers(Map<String, String> settings) {
-    return Stream.of(settings.getOrDefault(SUPER_USERS, "").split(";"))
-        .map(String::strip)
-        .filter(it -> !it.isEmpty())
-        .toList();
   }
 
   /// The principals of a certificate with this common name, on the listeners that authenticate it.

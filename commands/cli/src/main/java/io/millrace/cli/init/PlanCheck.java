@@ -5,6 +5,7 @@ import io.millrace.cli.init.Plan.Listener;
 import io.millrace.cli.init.Plan.Node;
 import io.millrace.config.InvalidConfiguration;
 import io.millrace.config.NodeConfig;
+import io.millrace.security.SuperUsers;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import java.io.IOException;
@@ -126,7 +127,7 @@ final class PlanCheck {
   private void checkIdentities(Node node, NodeConfig config, Map<String, String> settings) {
     if (settings.getOrDefault("authorizer.class.name", "").isBlank()
         || Boolean.parseBoolean(settings.get("allow.everyone.if.no.acl.found"))
-        || NodeFiles.superUsers(settings).contains("User:ANONYMOUS")) {
+        || SuperUsers.in(settings).contains("User:ANONYMOUS")) {
       warnings.add("with these --set options, clients have access without an ACL");
       return;
     }
