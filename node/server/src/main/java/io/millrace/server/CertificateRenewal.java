@@ -1,7 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.config.ConfigView;
-import io.millrace.config.EffectiveConfig;
+
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.World;
@@ -10,37 +10,33 @@ import io.millrace.server.certificate.NodeRevocations;
 
 /// Looks for new certificates and a new CRL: after each change of this node's own settings, also
 /// where it brings no new value, and every ten seconds for files that were written anew.
+///
+/// Only one run is under way at a time, so a file on a hanging volume holds only one worker.
 record CertificateRenewal(
     World world,
     ConfigView configs,
     ListenerSecurity security,
     NodeRevocations revocations,
-    CertificateWatch watch)
-    implements ConfigView.Listener {
-
+    CertificateWatch watch) {
   private static final long INTERVAL_MS = 10_000;
 
   /// @param loop that the intervals are counted on
   void begin(EventLoop loop) {
+    var task = new PeriodicTask(world.workers(), world.clock(), () -> INTERVAL_MS, this::renew);
     configs.addCheck(proposed -> security.checkCertificates(proposed.values()));
-    configs.addListener(this);
+    configs.addListener((_, _) -> task.runSoon());
     watch.logChanges();
-    new PeriodicTask(INTERVAL_MS, this::renew).start(loop);
+    task.start(loop);
   }
 
-  @Override
-  public void onConfig(EffectiveConfig before, EffectiveConfig now) {
-    renew();
-  }
-
-  private void renew() {
-    world
-        .workers()
-        .execute(() -> {
-          security.renewCertificates(configs.current().values());
-          revocations.reloadCrl(security.listeners());
-          revocations.persist();
-          watch.logChanges();
-        });
+  private void renew(Runnable done) {
+    try {
+      security.renewCertificates(configs.current().values());
+      revocations.reloadCrl(security.listeners());
+      revocations.persist();
+      watch.logChanges();
+    } finally {
+      done.run();
+    }
   }
 }
