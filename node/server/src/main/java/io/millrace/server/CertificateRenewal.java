@@ -1,7 +1,6 @@
 package io.millrace.server;
 
 import io.millrace.config.ConfigView;
-
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.World;
@@ -32,7 +31,7 @@ record CertificateRenewal(
   private void renew(Runnable done) {
     try {
       security.renewCertificates(configs.current().values());
-      revocations.reloadCrl(security.listeners());
+      revocations.reload(security.listeners());
       revocations.persist();
       watch.logChanges();
     } finally {

@@ -202,10 +202,7 @@ final class CertRevoke extends AdminCommand {
                             + reason
                             + "). With release 0.8, it enforces the revocation when it rejoins.")));
     PlanOutput.print(console, plan.review());
-    if (known != null && known.getBasicConstraints() >= 0) {
-      console.note(
-          "It is a CA. Also remove it from the nodes' trust stores, which accept its certificates until then.");
-    }
+
     if (subject.isEmpty()) {
       console.note("Its subject is unknown, so its delegation tokens stay valid.");
     }

@@ -198,15 +198,10 @@ public final class CaReplacement {
               + revocations(withoutReissued(retired, kept), kept));
     }
 
-    /// A CA with a new certificate for the same name and key remains the same CA.
     private static List<X509Certificate> withoutReissued(
         List<X509Certificate> retired, List<X509Certificate> kept) {
       return retired.stream()
-          .filter(old ->
-              kept.stream()
-                  .noneMatch(it ->
-                      it.getPublicKey().equals(old.getPublicKey())
-                          && it.getSubjectX500Principal().equals(old.getSubjectX500Principal())))
+          .filter(old -> kept.stream().noneMatch(it -> Certificates.isSameCa(it, old)))
           .toList();
     }
 

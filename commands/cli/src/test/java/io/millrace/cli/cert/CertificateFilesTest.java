@@ -1,5 +1,7 @@
 package io.millrace.cli.cert;
 
+import io.millrace.toolkit.cert.Signer;
+import io.millrace.toolkit.cert.Authority;
 import static io.millrace.cli.cert.TlsNodes.await;
 import static io.millrace.cli.cert.TlsNodes.responds;
 import static io.millrace.cli.cert.TlsNodes.serial;
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Changes the files of a node with TLS: its metadata, its CRL and its certificate.
 class CertificateFilesTest {
+  private static final Path COMPANY = Path.of("src/test/resources/company-ca");
+
   @TempDir Path directory;
   @AutoClose private TlsNodes cluster;
   private Path admin;
@@ -109,16 +113,25 @@ class CertificateFilesTest {
   }
 
   @Test
-  void aRevokedCaThatIsStillInTheTrustStoreIsReported() throws Exception {
-    Path intermediate = Path.of("src/test/resources/company-ca/ec.pem");
+  void aRevokedCaInTheTrustStoreAppliesToAClientThatDoesNotSendIt() throws Exception {
+    Path intermediate = COMPANY.resolve("ec.pem");
+    var company = new Authority(directory.resolve("company"));
+    company.install(Signer.read(intermediate, COMPANY.resolve("ec-sec1.pem")), List.of());
+    Path client = company.issue("billing", List.of(), 10);
+    String pem = Files.readString(client);
+    Files.writeString(client, pem.substring(0, pem.lastIndexOf("-----BEGIN CERTIFICATE")));
     Files.writeString(
         cluster.authority.certificate(), Files.readString(intermediate), StandardOpenOption.APPEND);
     cluster.start(1);
+    String revoke = "cert revoke " + intermediate + " --execute";
 
-    assertThat(cluster.run(admin, "cert revoke " + intermediate + " --execute").err())
-        .contains("remove it from the nodes' trust stores");
-    assertThat(succeed("health --strict"))
-        .contains(serial(intermediate) + ") is revoked, but the trust store still accepts");
+    try (Socket open = cluster.connect(cluster.context(client), 1, "SSL")) {
+      assertThat(responds(open)).isTrue();
+      succeed(revoke + " --accept loses-access");
+      assertThat(responds(open)).isFalse();
+    }
+    assertThat(cluster.accepts(cluster.context(client), 1, "SSL")).isFalse();
+    assertThat(succeed("health --strict")).doesNotContain("revoked");
   }
 
   @Test

@@ -124,4 +124,10 @@ public final class Certificates {
       return false;
     }
   }
+
+  /// A CA with a new certificate for the same name and key remains the same CA.
+  public static boolean isSameCa(X509Certificate one, X509Certificate other) {
+    return one.getPublicKey().equals(other.getPublicKey())
+        && one.getSubjectX500Principal().equals(other.getSubjectX500Principal());
+  }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -13,18 +14,41 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ofCluster revoked by a command
 /// @param ofCrl listed in the node's CRL file
-public record Revocations(Set<CertificateId> ofCluster, Set<CertificateId> ofCrl)
+/// @param revokedCas those of them that are intermediate CAs in a trust store. A peer need not send
+///   such a CA, so the certificates that it has issued count as revoked.
+public record Revocations(
+    Set<CertificateId> ofCluster, Set<CertificateId> ofCrl, List<X509Certificate> revokedCas)
     implements Predicate<SSLSession> {
-  public static final Revocations NONE = new Revocations(Set.of(), Set.of());
+  public static final Revocations NONE = new Revocations(Set.of(), Set.of(), List.of());
+
+  /// A root cannot be revoked, and a CA stays valid if it has another trusted certificate.
+  ///
+  /// @param trusted the certificates in the node's trust stores
+  public static Revocations of(
+      Set<CertificateId> ofCluster, Set<CertificateId> ofCrl, List<X509Certificate> trusted) {
+    var listed = new Revocations(ofCluster, ofCrl, List.of());
+    return new Revocations(
+        ofCluster,
+        ofCrl,
+        trusted.stream()
+            .filter(ca -> listed.contains(CertificateId.of(ca)) && !Certificates.isIssuedBy(ca, ca))
+            .filter(ca ->
+                trusted.stream()
+                    .filter(it -> Certificates.isSameCa(it, ca))
+                    .allMatch(it -> listed.contains(CertificateId.of(it))))
+            .toList());
+  }
 
   public boolean contains(CertificateId id) {
     return ofCluster.contains(id) || ofCrl.contains(id);
   }
 
-  /// A sentence about the first revoked certificate in the chain, if there is one.
+  /// A sentence about the first revoked certificate in the chain or among its issuers.
   public Optional<String> refusal(List<X509Certificate> chain) {
-    return chain.stream()
-        .filter(certificate -> contains(CertificateId.of(certificate)))
+    return Stream.concat(
+            chain.stream().filter(certificate -> contains(CertificateId.of(certificate))),
+            revokedCas.stream()
+                .filter(ca -> chain.stream().anyMatch(it -> Certificates.isIssuedBy(it, ca))))
         .findFirst()
         .map(certificate -> Certificates.describe(certificate) + " is revoked");
   }

@@ -63,6 +63,7 @@ public record CertificateChecks(
   CertificateStatus status(Clients connected, long nowMs) {
     List<InUse> certificates = new ArrayList<>();
     Set<Finding> findings = new LinkedHashSet<>();
+    Revocations revoked = revocations.get();
     inUse(connected)
         .forEach((certificate, holder) -> {
           certificates.add(
@@ -80,14 +81,11 @@ public record CertificateChecks(
               findings.add(
                   new Finding(
                       betweenNodes.contains(tls), text, "Install this host's own certificate")));
-      revocations
-          .get()
-          .refusal(tls.chain())
+      revoked.refusal(tls.chain())
           .ifPresent(text -> findings.add(new Finding(true, text, "Install a new certificate")));
-      // A trusted CA need not be in a peer's chain, where revocations are looked up.
-      revocations
-          .get()
-          .refusal(tls.trusted())
+      // Such as a root, or a CA below a revoked one.
+      revoked
+          .refusal(tls.trusted().stream().filter(it -> !revoked.revokedCas().contains(it)).toList())
           .ifPresent(text ->
               findings.add(
                   new Finding(
@@ -110,9 +108,8 @@ public record CertificateChecks(
                       false,
                       text,
                       "Install a current CRL. The entries that the node has read still apply")));
-      var listed = new Revocations(Set.of(), crl.revoked());
       listeners.stream()
-          .flatMap(tls -> listed.refusal(tls.chain()).stream())
+          .flatMap(tls -> Revocations.of(Set.of(), crl.revoked(), tls.trusted()).refusal(tls.chain()).stream())
           .forEach(text ->
               findings.add(
                   new Finding(
@@ -121,7 +118,7 @@ public record CertificateChecks(
                       "Install a new certificate: this node accepts its own, but others do not")));
     }
     return new CertificateStatus(
-        certificates, List.copyOf(findings), revocations.get().ofCluster().size());
+        certificates, List.copyOf(findings), revoked.ofCluster().size());
   }
 
   /// Omits the trusted CAs that nobody uses, and those that have been reissued.

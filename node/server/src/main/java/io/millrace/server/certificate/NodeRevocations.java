@@ -10,11 +10,13 @@ import io.millrace.network.request.connection.RequestPath;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.World;
 import io.millrace.security.RenewableTls;
+import io.millrace.security.certificate.Certificates;
 import io.millrace.security.certificate.CrlFile;
 import io.millrace.security.certificate.Revocations;
 import io.millrace.spi.MetadataRows;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
@@ -53,6 +56,9 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
 
   private volatile @Nullable MetadataImage image;
   private volatile @Nullable MetadataRows table;
+
+  /// The certificates in the trust stores. Guarded by this.
+  private List<X509Certificate> trusted = List.of();
 
   /// Guarded by `fileLock`.
   private int rowsInFile;
@@ -98,7 +104,7 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
           file,
           e.getMessage());
     }
-    reloadCrl(listeners);
+    reload(listeners);
   }
 
   @Override
@@ -117,7 +123,7 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
     Map<CertificateId, String> all = new LinkedHashMap<>(rows);
     all.putAll(revoked);
     rows = all;
-    publish(new Revocations(all.keySet(), current.ofCrl()));
+    publish(Revocations.of(all.keySet(), current.ofCrl(), trusted));
   }
 
   private void publish(Revocations next) {
@@ -131,16 +137,23 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
     }
   }
 
-  /// Applies a changed CRL file, except to this node's own certificates: a file that is replaced
-  /// automatically must not stop a cluster whose nodes share one. Blocks.
-  public void reloadCrl(Collection<RenewableTls> listeners) {
+  /// Applies changed trust stores and a changed CRL file. The file does not apply to this node's
+  /// own certificates and their issuers: one that is replaced automatically must not stop a cluster
+  /// whose nodes share them. Blocks.
+  public void reload(Collection<RenewableTls> listeners) {
+    List<X509Certificate> cas = listeners.stream().flatMap(it -> it.trusted().stream()).toList();
+    Set<CertificateId> listed = new HashSet<>();
     if (crl != null) {
-      crl.reload(listeners.stream().flatMap(it -> it.trusted().stream()).toList());
-      Set<CertificateId> listed = new HashSet<>(crl.revoked());
-      listeners.forEach(tls -> tls.chain().forEach(own -> listed.remove(CertificateId.of(own))));
-      synchronized (this) {
-        publish(new Revocations(current.ofCluster(), listed));
+      crl.reload(cas);
+      listed.addAll(crl.revoked());
+      for (X509Certificate own : listeners.stream().flatMap(it -> it.chain().stream()).toList()) {
+        Stream.concat(Stream.of(own), cas.stream().filter(it -> Certificates.isIssuedBy(own, it)))
+            .forEach(it -> listed.remove(CertificateId.of(it)));
       }
+    }
+    synchronized (this) {
+      trusted = cas;
+      publish(Revocations.of(current.ofCluster(), listed, cas));
     }
   }
 
