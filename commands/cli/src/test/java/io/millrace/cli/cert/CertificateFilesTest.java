@@ -127,11 +127,31 @@ class CertificateFilesTest {
 
     try (Socket open = cluster.connect(cluster.context(client), 1, "SSL")) {
       assertThat(responds(open)).isTrue();
+      assertThat(cluster.run(admin, revoke).err())
+          .contains("the CA of connected clients")
+          .doesNotContain("running nodes");
       succeed(revoke + " --accept loses-access");
       assertThat(responds(open)).isFalse();
     }
     assertThat(cluster.accepts(cluster.context(client), 1, "SSL")).isFalse();
     assertThat(succeed("health --strict")).doesNotContain("revoked");
+  }
+
+  @Test
+  void theCaOfANodeIsNamedAsSuch() throws Exception {
+    signWith("ec.pem");
+    cluster.start(1);
+
+    assertThat(cluster.run(admin, "cert revoke " + COMPANY.resolve("ec.pem") + " --execute").err())
+        .contains("nodes [1] use it");
+  }
+
+  /// Replaces the CA, and the certificates of the node and the administrator.
+  private void signWith(String ca) {
+    cluster.authority.install(
+        Signer.read(COMPANY.resolve(ca), COMPANY.resolve("ec-sec1.pem")), List.of());
+    cluster.issue("admin", "admin", 100);
+    cluster.issueNode(1, "127.0.0.1", 100);
   }
 
   @Test

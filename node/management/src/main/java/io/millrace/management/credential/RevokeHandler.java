@@ -4,6 +4,7 @@ import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.credential.CertificateStatus;
 import io.millrace.admin.credential.CertificateStatus.Holder;
+import io.millrace.admin.credential.CertificateStatus.InUse;
 import io.millrace.admin.credential.CredentialOperations;
 import io.millrace.admin.credential.CredentialOperations.RevokePlan;
 import io.millrace.admin.credential.CredentialOperations.RevokeRequest;
@@ -27,6 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
@@ -77,15 +79,7 @@ public record RevokeHandler(
         new Revocation(id.serial(), id.issuer(), Objects.requireNonNullElse(request.subject(), ""));
     return statuses()
         .thenApply(report -> {
-          List<Integer> usedBy =
-              report.brokers().entrySet().stream()
-                  .filter(node ->
-                      node.getValue().certificates().stream()
-                          .anyMatch(it ->
-                              it.holder() != Holder.CLIENT
-                                  && id.equals(CertificateId.parse(it.serial(), it.issuer()))))
-                  .map(Map.Entry::getKey)
-                  .toList();
+          List<Integer> usedBy = nodesWith(id, report, RevokeHandler::ownPath);
           List<Risk> risks = new ArrayList<>();
           String resource = "certificate " + id.serial();
           if (!usedBy.isEmpty()) {
@@ -96,6 +90,12 @@ public record RevokeHandler(
                     "The running nodes "
                         + usedBy
                         + " use it, and would be cut off from the cluster. Install their new certificates first."));
+          } else if (!nodesWith(id, report, RevokeHandler::cas).isEmpty()) {
+            risks.add(
+                Risk.of(
+                    Risk.Kind.LOSES_ACCESS,
+                    resource,
+                    "It is the CA of connected clients. Install their new certificates first."));
           }
           if (id.serial().equals(context.caller().certificate())) {
             risks.add(
@@ -131,6 +131,36 @@ public record RevokeHandler(
               report.unavailable(),
               Review.of(risks.stream().map(Risk::requiringConsent).toList()));
         });
+  }
+
+  private static List<Integer> nodesWith(
+      CertificateId id,
+      ClusterReport<CertificateStatus> report,
+      Function<CertificateStatus, List<InUse>> certificates) {
+    return report.brokers().entrySet().stream()
+        .filter(node ->
+            certificates.apply(node.getValue()).stream()
+                .anyMatch(it -> id.equals(CertificateId.parse(it.serial(), it.issuer()))))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static List<InUse> cas(CertificateStatus node) {
+    return node.certificates().stream().filter(it -> it.holder() == Holder.CA).toList();
+  }
+
+  /// A node's own certificates and their issuers, without the CAs that only its clients use.
+  private static List<InUse> ownPath(CertificateStatus node) {
+    List<InUse> path = new ArrayList<>(node.certificates());
+    path.removeIf(it -> it.holder() != Holder.NODE);
+    for (int i = 0; i < path.size(); i++) {
+      for (InUse ca : cas(node)) {
+        if (ca.subject().equalsIgnoreCase(path.get(i).issuer()) && !path.contains(ca)) {
+          path.add(ca);
+        }
+      }
+    }
+    return path;
   }
 
   private static Set<String> issuers(ClusterReport<CertificateStatus> report) {
