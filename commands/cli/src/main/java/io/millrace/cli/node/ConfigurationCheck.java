@@ -74,7 +74,8 @@ final class ConfigurationCheck {
       if (findings.stream().filter(Finding::error).findFirst().orElse(null)
           instanceof Finding error) {
         throw CommandFailure.failed(
-            "other nodes could not connect to this one: " + error.text(), error.remedy());
+            "other nodes or clients could not connect to this node: " + error.text(),
+            error.remedy());
       }
       WebConsole.check(config);
       PluginChecks.instantiateAll(config.values());

@@ -146,6 +146,17 @@ class CertificateFilesTest {
         .contains("nodes [1] use it");
   }
 
+  @Test
+  void anExpiredCaOfTheNodesIsAnError() throws Exception {
+    signWith("ec-expired.pem");
+    cluster.start(1);
+
+    CommandRun health = cluster.run(admin, "health");
+
+    assertThat(health.out()).containsPattern("CN=ec .* expired at .*, and is a CA");
+    assertThat(health.status()).isEqualTo(1);
+  }
+
   /// Replaces the CA, and the certificates of the node and the administrator.
   private void signWith(String ca) {
     cluster.authority.install(

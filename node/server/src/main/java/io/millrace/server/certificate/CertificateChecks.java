@@ -81,7 +81,8 @@ public record CertificateChecks(
               findings.add(
                   new Finding(
                       betweenNodes.contains(tls), text, "Install this host's own certificate")));
-      revoked.refusal(tls.chain())
+      revoked
+          .refusal(tls.chain())
           .ifPresent(text -> findings.add(new Finding(true, text, "Install a new certificate")));
       // Such as a root, or a CA below a revoked one.
       revoked
@@ -109,7 +110,8 @@ public record CertificateChecks(
                       text,
                       "Install a current CRL. The entries that the node has read still apply")));
       listeners.stream()
-          .flatMap(tls -> Revocations.of(Set.of(), crl.revoked(), tls.trusted()).refusal(tls.chain()).stream())
+          .flatMap(tls ->
+              Revocations.of(Set.of(), crl.revoked(), tls.trusted()).refusal(tls.chain()).stream())
           .forEach(text ->
               findings.add(
                   new Finding(
@@ -117,8 +119,7 @@ public record CertificateChecks(
                       text + " by the CRL file",
                       "Install a new certificate: this node accepts its own, but others do not")));
     }
-    return new CertificateStatus(
-        certificates, List.copyOf(findings), revoked.ofCluster().size());
+    return new CertificateStatus(certificates, List.copyOf(findings), revoked.ofCluster().size());
   }
 
   /// Omits the trusted CAs that nobody uses, and those that have been reissued.
@@ -145,7 +146,7 @@ public record CertificateChecks(
     return all;
   }
 
-  private static Optional<Finding> expiry(X509Certificate certificate, Holder holder, long nowMs) {
+  private Optional<Finding> expiry(X509Certificate certificate, Holder holder, long nowMs) {
     Instant end = certificate.getNotAfter().toInstant();
     long leftMs = end.toEpochMilli() - nowMs;
     if (leftMs > NOTICE_MS) {
@@ -162,7 +163,7 @@ public record CertificateChecks(
                   "Run millrace cert renew, and install the new files. No restart is needed");
           case CA ->
               new Finding(
-                  false,
+                  leftMs < 0 && hasIssuedOwn(certificate),
                   text + ", and is a CA",
                   "Replace the CA: see docs/operate/maintenance.md#replace-the-ca");
           case CLIENT ->
@@ -171,5 +172,13 @@ public record CertificateChecks(
                   text + ", and is connected",
                   "Renew it, as with millrace cert create NAME --replace: it cannot reconnect after that time");
         });
+  }
+
+  /// Once such a CA has expired, clients with OpenSSL refuse this node. The JDK does too, unless
+  /// the CA is in its trust store.
+  private boolean hasIssuedOwn(X509Certificate ca) {
+    return listeners.stream()
+        .flatMap(tls -> tls.chain().stream().limit(1))
+        .anyMatch(own -> Certificates.isIssuedBy(own, ca));
   }
 }
