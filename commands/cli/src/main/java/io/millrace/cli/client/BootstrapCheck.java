@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ final class BootstrapCheck {
   private final Map<String, Object> config;
   private final AtomicBoolean stalled = new AtomicBoolean();
   private volatile @Nullable CommandFailure found;
+  private volatile boolean refusesCertificate;
 
   BootstrapCheck(String bootstrap, Map<String, Object> config) {
     this.bootstrap = bootstrap;
@@ -43,7 +45,7 @@ final class BootstrapCheck {
   /// @throws CommandFailure once the thorough check has found a mismatch
   void onStall() {
     if (stalled.compareAndSet(false, true)) {
-      Thread.ofPlatform().name("bootstrap-check").daemon().start(() -> checkThoroughly(3));
+      Thread.ofPlatform().name("bootstrap-check").daemon().start(this::checkAfterStall);
     }
     if (found instanceof CommandFailure failure) {
       throw failure;
@@ -55,9 +57,32 @@ final class BootstrapCheck {
     if (failure.getCause() instanceof SslAuthenticationException) {
       checkThoroughly(1);
     }
-    return found instanceof CommandFailure cause
-        ? new CommandFailure(failure.exitCode(), cause.message(), cause.remedy())
+    if (found instanceof CommandFailure cause) {
+      return new CommandFailure(failure.exitCode(), cause.message(), cause.remedy());
+    }
+    return refusesCertificate && failure.exitCode() == ExitCode.UNREACHABLE
+        ? new CommandFailure(
+            failure.exitCode(),
+            failure.message()
+                + "; it closes the connection after the TLS handshake, and so seems to refuse this client's certificate",
+            "use a certificate of this cluster: another cluster's nodes and administrator are refused. The broker's log has the reason")
         : failure;
+  }
+
+  /// A closed connection is too little evidence to end the command, but explains its timeout.
+  private void checkAfterStall() {
+    checkThoroughly(3);
+    refusesCertificate =
+        found == null
+            && PortProbe.usesTls(config)
+            && Stream.of(bootstrap.split(",")).allMatch(it -> probe(it).closesAfterHandshake());
+  }
+
+  private PortProbe probe(String server) {
+    // Kafka's clients accept a listener's name before the host.
+    String address = server.replaceFirst(".*://", "");
+    return new PortProbe(
+        HostPort.parse(address, "--bootstrap-server " + server, "127.0.0.1:9092"), config);
   }
 
   private void checkThoroughly(int attempts) {
@@ -78,11 +103,7 @@ final class BootstrapCheck {
     var refusal = new IOException("no server is given");
     for (String server : bootstrap.split(",")) {
       try {
-        // Kafka's clients accept a listener's name before the host.
-        var address =
-            HostPort.parse(
-                server.replaceFirst(".*://", ""), "--bootstrap-server " + server, "127.0.0.1:9092");
-        mismatch = new PortProbe(address, config).mismatch(thorough);
+        mismatch = probe(server).mismatch(thorough);
         if (mismatch == null) {
           return null;
         }

@@ -1,14 +1,14 @@
 package io.millrace.cli.cert;
 
-import io.millrace.toolkit.cert.Signer;
-import io.millrace.toolkit.cert.Authority;
 import static io.millrace.cli.cert.TlsNodes.await;
 import static io.millrace.cli.cert.TlsNodes.responds;
 import static io.millrace.cli.cert.TlsNodes.serial;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.CommandRun;
+import io.millrace.toolkit.cert.Authority;
 import io.millrace.toolkit.cert.Pem;
+import io.millrace.toolkit.cert.Signer;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -166,6 +166,32 @@ class CertificateFilesTest {
   }
 
   @Test
+  void aCommandWithAnotherClustersAdministratorKeyIsToldWhyItTimesOut() throws Exception {
+    var other = new Authority(directory.resolve("other"));
+    other.create("Other CA");
+    settings.put("ssl.application.ca.location", other.certificate().toString());
+    useScramBetweenBrokers(settings, "node1");
+    cluster.start(1);
+    assertThat(cluster.accepts(cluster.context(other.issue("shop", List.of(), 10)), 1, "SSL"))
+        .isTrue();
+    Path foreign = other.issue("admin", List.of(), 10);
+
+    await(() ->
+        cluster
+            .run(foreign, "topic list --timeout 3")
+            .err()
+            .contains("seems to refuse this client's certificate"));
+  }
+
+  private static void useScramBetweenBrokers(Map<String, String> node, String user) {
+    node.put("inter.broker.listener.name", "USERS");
+    node.put("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-512");
+    node.put(
+        "listener.name.users.scram-sha-512.sasl.jaas.config",
+        ScramLoginModule.class.getName() + " required username=" + user + " password=secret;");
+  }
+
+  @Test
   void disconnectingTheUserOfAnyNodeNeedsConsent() throws Exception {
     cluster.start(1);
     succeed("user add node1");
@@ -175,11 +201,7 @@ class CertificateFilesTest {
     for (int id = 1; id <= 2; id++) {
       Map<String, String> node = id == 1 ? settings : cluster.configure(id, "broker");
       node.merge("super.users", ";User:node1;User:node2", String::concat);
-      node.put("inter.broker.listener.name", "USERS");
-      node.put("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-512");
-      node.put(
-          "listener.name.users.scram-sha-512.sasl.jaas.config",
-          ScramLoginModule.class.getName() + " required username=node" + id + " password=secret;");
+      useScramBetweenBrokers(node, "node" + id);
       cluster.start(id);
     }
 

@@ -18,6 +18,7 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -105,6 +106,28 @@ public final class PortProbe {
       return exchange(socket, request);
     } catch (Mismatch e) {
       throw new IOException(e);
+    }
+  }
+
+  /// Whether the port completes a handshake with the client's certificate, and then closes the
+  /// connection without a response. A proxy whose broker is down does that too.
+  public boolean closesAfterHandshake() {
+    try (Socket plain = connect();
+        Socket socket = secured(plain)) {
+      return socket instanceof SSLSocket tls
+          && tls.getSession().getLocalCertificates() != null
+          && isClosed(tls);
+    } catch (IOException | Mismatch _) {
+      return false;
+    }
+  }
+
+  private boolean isClosed(Socket socket) throws Mismatch {
+    try {
+      requireBroker(socket);
+      return false;
+    } catch (IOException e) {
+      return !(e instanceof SocketTimeoutException);
     }
   }
 
