@@ -1,5 +1,8 @@
 package io.millrace.toolkit.reassign;
 
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.report.MetadataStatus;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Deadline;
 import io.millrace.toolkit.ExitCode;
@@ -27,6 +30,7 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 /// preferred leaders.
 public final class Reassignment {
   private static final int POLL_MS = 300;
+  private static final int REPORT_TIMEOUT_MS = 10_000;
 
   private final Admin admin;
   private final Consumer<String> progress;
@@ -135,6 +139,9 @@ public final class Reassignment {
   }
 
   private void await(Set<TopicPartition> partitions) {
+    var management = new ManagementClient(admin, REPORT_TIMEOUT_MS);
+    var paused =
+        new PausedCopies(() -> management.read(MetadataStatus.OPERATION, new NoParameters()), warn);
     while (true) {
       Collection<PartitionReassignment> pending = running(admin, partitions).values();
       int left = pending.size();
@@ -143,6 +150,7 @@ public final class Reassignment {
       }
       progress.accept(
           "copying: " + (partitions.size() - left) + " of " + partitions.size() + " partitions");
+      paused.poll(partitions);
       if (anyCanProceed(pending)) {
         pause();
       } else if (Deadline.current().remaining().filter(Duration::isNegative).isPresent()) {
