@@ -24,6 +24,7 @@ import io.millrace.simulation.scene.MissingKeyScenes;
 import io.millrace.simulation.scene.PausedLeaderScenes;
 import io.millrace.simulation.scene.QueueScenes;
 import io.millrace.simulation.scene.RejoinScenes;
+import io.millrace.simulation.scene.RepairScenes;
 import io.millrace.simulation.scene.RestoreSourceScenes;
 import io.millrace.simulation.scene.RollingRestartScenes;
 import io.millrace.simulation.scene.SafeRestoreScenes;
@@ -53,6 +54,11 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> growth() {
     return SharedLoader.scenes(GrowthScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> repairs() {
+    return SharedLoader.scenes(RepairScenes.class);
   }
 
   @TestFactory
