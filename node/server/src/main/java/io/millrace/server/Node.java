@@ -133,7 +133,7 @@ public final class Node implements AutoCloseable {
     NodeRoutes all =
         new NodeRoutes(
             this::state,
-            () -> assembly.syncState(state()),
+            () -> assembly.readiness().syncState(state()),
             new NodeMetrics(world, assembly.requestPath(), sources),
             new MetricsSecurity(config.properties()));
     routes = all;
@@ -174,7 +174,7 @@ public final class Node implements AutoCloseable {
     if (stopping) {
       return NodeState.STOPPING;
     }
-    return ready ? assembly.state() : NodeState.STARTING;
+    return ready ? assembly.readiness().state() : NodeState.STARTING;
   }
 
   /// Asked for only where it is advertised: a name service may be slow to answer.

@@ -29,7 +29,6 @@ import io.millrace.network.request.connection.RequestPath;
 import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.peer.ClusterPeers;
 import io.millrace.replication.hosted.TopicTable;
-import io.millrace.replication.region.Isolation;
 import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
@@ -47,8 +46,6 @@ import io.millrace.server.clock.ClockCheck;
 import io.millrace.server.clock.VerifiedClock;
 import io.millrace.server.clock.VerifiedWorld;
 import io.millrace.server.disk.DiskSupervisor;
-import io.millrace.server.http.NodeState;
-import io.millrace.server.http.SyncState;
 import io.millrace.spi.FeatureInstance;
 import io.millrace.spi.MetadataRows;
 import io.millrace.spi.management.OperationDispatcher;
@@ -59,11 +56,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.image.MetadataImage;
-import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.server.config.QuotaConfig;
 import org.apache.kafka.server.config.ServerLogConfigs;
 import org.jspecify.annotations.Nullable;
@@ -75,11 +72,9 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///  bind listeners → check or format directories → open the quorum
 ///     → what a broker does then: BrokerAssembly → brokers' listeners open → serving
-///  serving → leadership handed over → brokers' listeners closed → coordinator, quorum closed
-///     → controllers' listeners, logs closed → stopped
 /// ```
 ///
-/// A node is a broker, a controller, or both (`process.roles`).
+/// A node is a broker, a controller, or both (`process.roles`). [NodeShutdown] stops it.
 ///
 /// Nothing here waits for a loop or a timer; [#start] blocks only for the disk. Callbacks may come
 /// on any loop of the node.
@@ -111,6 +106,7 @@ public final class NodeAssembly {
   private @Nullable NodeAuthorizer authorizer;
   private @Nullable NodeAudit audit;
   private @Nullable ManagementAssembly management;
+  private @Nullable NodeShutdown shutdown;
   private volatile boolean raftInitialized;
   private DiskMonitor metadataDisk = DiskMonitor.NONE;
   private String clusterId = "";
@@ -214,6 +210,17 @@ public final class NodeAssembly {
               onFault);
       assemble(identity, logs, quorumNode, peers, List.of(revocations, users), rights, onReady);
       serveManagement(quorumNode, peers, observed, watch, revocations);
+      shutdown =
+          new NodeShutdown(
+              dutyLoop,
+              bound,
+              path,
+              Invariant.present(apis, "APIs"),
+              broker,
+              services(rights, observed),
+              quorumNode,
+              quotas,
+              logs);
     } catch (ConfigException e) {
       abandon();
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
@@ -462,31 +469,9 @@ public final class NodeAssembly {
     return table;
   }
 
-  /// Whether a node that has started can serve now. A broker stays ready without a quorum, because
-  /// it still serves its partitions. Any thread.
-  NodeState state() {
-    QuorumNode quorumNode = Invariant.present(quorum, "quorum");
-    if (broker != null) {
-      BrokerRegistration self = quorumNode.image().cluster().broker(config.nodeId());
-      return self == null || self.fenced() || broker.isolation().state() == Isolation.State.FENCED
-          ? NodeState.FENCED
-          : NodeState.READY;
-    }
-    boolean hasLeader =
-        quorumNode.raft().client().leaderAndEpoch().leaderId().isPresent()
-            && !quorumNode.raft().hasLostLeader();
-    return hasLeader ? NodeState.READY : NodeState.NO_QUORUM_LEADER;
-  }
-
-  /// Any thread.
-  NodeState syncState(NodeState state) {
-    QuorumNode quorumNode = Invariant.present(quorum, "quorum");
-    return SyncState.of(
-        state,
-        config.nodeId(),
-        config.roles().controller(),
-        quorumNode.raft().membership(),
-        quorumNode.image().topics());
+  /// After [#open].
+  NodeReadiness readiness() {
+    return new NodeReadiness(config, Invariant.present(quorum, "quorum"), broker);
   }
 
   /// The port of each listener.
@@ -553,74 +538,35 @@ public final class NodeAssembly {
   /// Hands leadership over, then closes everything so that the next start needs no recovery.
   ///
   /// @param onStopped gets what could not be closed cleanly, or null
-  public void stop(java.util.function.Consumer<@Nullable IOException> onStopped) {
+  public void stop(Consumer<@Nullable IOException> onStopped) {
     dutyLoop.execute(() -> {
       if (stopping) {
         return;
       }
       stopping = true;
-      QuorumNode quorumNode = quorum;
-      BrokerAssembly brokerSide = broker;
-      if (quorumNode == null) {
+      if (shutdown == null) {
         onStopped.accept(null);
-      } else if (brokerSide == null) {
-        closeAll(quorumNode, onStopped);
       } else {
-        brokerSide.beginStop();
-        NodeApis nodeApis = Invariant.present(apis, "APIs");
-        Runnable drainAndClose =
-            () -> nodeApis.drainChanges(dutyLoop, () -> closeAll(quorumNode, onStopped));
-        quorumNode.lifecycle().beginControlledShutdown(() -> dutyLoop.execute(drainAndClose));
+        shutdown.begin(onStopped);
       }
     });
   }
 
-  private void closeAll(
-      QuorumNode quorumNode, java.util.function.Consumer<@Nullable IOException> onStopped) {
-    long brokerEpoch = quorumNode.brokerEpoch();
-    close(ListenerRole.BROKER);
-    management().close();
-    Invariant.present(clockCheck, "clock check").close();
-    BrokerAssembly brokerSide = broker;
-    if (brokerSide != null) {
-
-      brokerSide.close();
+  /// In the order in which they close.
+  private List<Runnable> services(NodeAuthorizer rights, NodeAudit observed) {
+    List<Runnable> services = new ArrayList<>();
+    services.add(management()::close);
+    services.add(Invariant.present(clockCheck, "clock check")::close);
+    if (broker != null) {
+      services.add(broker::close);
     }
-    NodeAuthorizer rights = authorizer;
-    if (rights != null) {
-      rights.close();
-    }
-    NodeAudit observed = audit;
-    if (observed != null) {
-      observed.close();
-    }
-    NodeApis forwarding = apis;
-    if (forwarding != null) {
-      forwarding.close();
-    }
+    services.add(rights::close);
+    services.add(observed::close);
+    services.add(Invariant.present(apis, "APIs")::close);
     if (balancers != null) {
-      balancers.stop();
+      services.add(balancers::stop);
     }
-    // A leader of the quorum that resigns hears of its successor by the controllers' listeners.
-    quorumNode.stop(() ->
-        dutyLoop.execute(() -> {
-          close(ListenerRole.CONTROLLER);
-          quotas.close();
-          LogDirectories logs = directories;
-          if (logs == null) {
-            onStopped.accept(null);
-          } else {
-            logs.close(brokerEpoch, dutyLoop, onStopped);
-          }
-        }));
-  }
-
-  private void close(ListenerRole role) {
-    BoundListeners bound = listeners;
-    if (bound != null) {
-      bound.close(role);
-    }
-    path.close(role);
+    return services;
   }
 
   /// After a start that failed, or when no thread runs any more: gives sockets and locks back.
