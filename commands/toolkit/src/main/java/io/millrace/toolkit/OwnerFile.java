@@ -1,10 +1,10 @@
 package io.millrace.toolkit;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -14,12 +14,12 @@ import java.util.Set;
 public final class OwnerFile {
   private OwnerFile() {}
 
-  /// Writes a file as a whole, in place of one that is there.
+  /// Writes a file as a whole, in place of one that is there. A power failure leaves one of them.
   public static void write(Path file, String text) throws IOException {
     Path written = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(written);
     Files.createFile(written, only("rw-------"));
-    Files.writeString(written, text, StandardCharsets.UTF_8);
+    Files.writeString(written, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
     Files.move(written, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
   }
 

@@ -1,5 +1,9 @@
 package io.millrace.toolkit.cert;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.OwnerFile;
@@ -105,7 +109,8 @@ public final class Authority {
   /// Replaces the content of [#certificate], which other users may read.
   public void trust(List<X509Certificate> certificates) throws IOException {
     Path written = directory.resolve("ca.pem.new");
-    Files.writeString(written, Pem.text(certificates.stream().distinct().toList()));
+    String text = Pem.text(certificates.stream().distinct().toList());
+    Files.writeString(written, text, CREATE, TRUNCATE_EXISTING, SYNC);
     Files.move(written, certificate(), StandardCopyOption.ATOMIC_MOVE);
   }
 
