@@ -1,10 +1,10 @@
 package io.millrace.coordination.execution;
 
 import io.millrace.runtime.Clock;
+import io.millrace.runtime.Delays;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.Map;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.server.util.timer.Timer;
@@ -13,8 +13,8 @@ import org.apache.kafka.server.util.timer.TimerTaskEntry;
 
 /// Kafka's timer over the world's: sessions, rebalances, write timeouts.
 ///
-/// Tasks of one millisecond share one timer of the loop. What they run only puts an event on its
-/// shard's queue, so it does not matter which loop that is.
+/// Only the earliest task has a timer of the loop, so the others cost it no wake-up unless they
+/// run. A task only puts an event on its shard's queue, so it does not matter which loop that is.
 ///
 /// Kafka cancels a task without telling the timer: its entry merely says so. Every write has a
 /// timeout that is cancelled within milliseconds, so cancelled entries are swept away whenever the
@@ -26,10 +26,12 @@ public final class ShardTimer implements Timer {
 
   private final Clock clock;
   private final EventLoop loop;
-  private final TreeMap<Long, Bucket> buckets = new TreeMap<>();
+  private final TreeMap<Long, List<TimerTaskEntry>> buckets = new TreeMap<>();
   private int entries;
   private int sweepAt = SWEEP_FLOOR;
   private boolean closed;
+  private io.millrace.runtime.Timer alarm = () -> {};
+  private long alarmMs = Long.MAX_VALUE;
 
   public ShardTimer(Clock clock, EventLoop loop) {
     this.clock = clock;
@@ -42,15 +44,15 @@ public final class ShardTimer implements Timer {
       return;
     }
     long nowNanos = clock.nanos();
-    long dueNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.max(0, task.delayMs));
+    long dueNanos =
+        nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.clamp(task.delayMs, 0, Delays.NEVER_MS));
     long dueMs = Math.ceilDiv(dueNanos, 1_000_000L);
     // Without an entry of its own a task counts as cancelled.
     TimerTaskEntry entry = new TimerTaskEntry(task, dueMs);
-    buckets
-        .computeIfAbsent(
-            dueMs, due -> new Bucket(loop.schedule(due * 1_000_000L - nowNanos, () -> fire(due))))
-        .entries
-        .add(entry);
+    buckets.computeIfAbsent(dueMs, _ -> new ArrayList<>(2)).add(entry);
+    if (dueMs < alarmMs) {
+      setAlarm(dueMs, nowNanos);
+    }
     if (++entries >= sweepAt) {
       sweep();
     }
@@ -70,48 +72,47 @@ public final class ShardTimer implements Timer {
   @Override
   public synchronized void close() {
     closed = true;
-    buckets.values().forEach(bucket -> bucket.timer.cancel());
+    alarm.cancel();
     buckets.clear();
     entries = 0;
   }
 
+  private void setAlarm(long dueMs, long nowNanos) {
+    alarm.cancel();
+    alarmMs = dueMs;
+    alarm = loop.schedule(dueMs * 1_000_000L - nowNanos, () -> fire(dueMs));
+  }
+
   private void fire(long dueMs) {
-    Bucket bucket;
-    synchronized (this) {
-      bucket = buckets.remove(dueMs);
-      if (bucket == null) {
-        return;
-      }
-      entries -= bucket.entries.size();
-    }
-    for (TimerTaskEntry entry : bucket.entries) {
+    for (TimerTaskEntry entry : takeDue(dueMs)) {
       if (!entry.cancelled()) {
         entry.timerTask.run();
       }
     }
   }
 
-  private void sweep() {
-    int left = 0;
-    for (Iterator<Map.Entry<Long, Bucket>> i = buckets.entrySet().iterator(); i.hasNext(); ) {
-      Bucket bucket = i.next().getValue();
-      bucket.entries.removeIf(TimerTaskEntry::cancelled);
-      left += bucket.entries.size();
-      if (bucket.entries.isEmpty()) {
-        bucket.timer.cancel();
-        i.remove();
+  /// Also sets the alarm for the next task that is not cancelled.
+  private synchronized List<TimerTaskEntry> takeDue(long dueMs) {
+    long nowNanos = clock.nanos();
+    long untilMs = Math.max(dueMs, Math.floorDiv(nowNanos, 1_000_000L));
+    List<TimerTaskEntry> due = new ArrayList<>();
+    alarmMs = Long.MAX_VALUE;
+    for (var first = buckets.firstEntry(); first != null; first = buckets.firstEntry()) {
+      if (first.getKey() <= untilMs) {
+        due.addAll(first.getValue());
+      } else if (!first.getValue().stream().allMatch(TimerTaskEntry::cancelled)) {
+        setAlarm(first.getKey(), nowNanos);
+        break;
       }
+      entries -= buckets.pollFirstEntry().getValue().size();
     }
-    entries = left;
-    sweepAt = Math.max(SWEEP_FLOOR, 2 * left);
+    return due;
   }
 
-  private static final class Bucket {
-    final io.millrace.runtime.Timer timer;
-    final ArrayList<TimerTaskEntry> entries = new ArrayList<>(2);
-
-    Bucket(io.millrace.runtime.Timer timer) {
-      this.timer = timer;
-    }
+  private void sweep() {
+    buckets.values().forEach(bucket -> bucket.removeIf(TimerTaskEntry::cancelled));
+    buckets.values().removeIf(List::isEmpty);
+    entries = buckets.values().stream().mapToInt(List::size).sum();
+    sweepAt = Math.max(SWEEP_FLOOR, 2 * entries);
   }
 }

@@ -47,12 +47,34 @@ final class ShardTimerTest {
   }
 
   @Test
+  void theLongestDelayHoldsUpNoOtherTask() {
+    task("never", Long.MAX_VALUE);
+    task("soon", 10);
+    pass(20);
+    assertThat(ran).containsExactly("soon");
+  }
+
+  @Test
   void cancelledTasksDoNotRun() {
     TimerTask task = task("never", 10);
     assertThat(task.isCancelled()).isFalse();
     task.cancel();
     pass(20);
     assertThat(ran).isEmpty();
+  }
+
+  @Test
+  void cancelledTasksAreDroppedWithoutWaitingForTheirTime() {
+    task("first", 10).cancel();
+    task("second", 20).cancel();
+    task("kept", 30);
+    pass(15);
+    assertThat(timer.size()).isOne();
+    task("earlier", 5);
+    pass(10);
+    assertThat(ran).containsExactly("earlier");
+    pass(10);
+    assertThat(ran).containsExactly("earlier", "kept");
   }
 
   @Test
