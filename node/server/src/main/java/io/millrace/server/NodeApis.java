@@ -9,6 +9,8 @@ import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.peer.Peers;
 import io.millrace.replication.Partitions;
+import io.millrace.replication.hosted.TopicTable;
+import io.millrace.replication.partition.Partition;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.WorkerShare;
@@ -46,6 +48,7 @@ import io.millrace.spi.FeatureInstance;
 import io.millrace.spi.TopicGrowth;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.replica.ReplicaSelector;
@@ -77,6 +80,7 @@ final class NodeApis {
       NodeConfig config,
       ConfigView configs,
       ClientClusterView cluster,
+      Supplier<TopicTable> hosted,
       QuorumNode quorum,
       Authorization authorization,
       ClientQuotas quotas,
@@ -110,6 +114,7 @@ final class NodeApis {
         new RequestOffload(
             world,
             cluster::image,
+            id -> hosted.get().partition(id) instanceof Partition found && found.disk().isSlow(),
             Coordinators.groupLoops(world),
             Coordinators.transactionLoops(world));
     admin = new AdminApis(cluster, authorization, configs, loggers, world.clock());

@@ -348,6 +348,7 @@ public final class NodeAssembly {
             config,
             configs,
             clients,
+            this::hosted,
             quorumNode,
             rights.authorization(),
             quotas,

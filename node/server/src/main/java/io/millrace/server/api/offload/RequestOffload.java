@@ -13,9 +13,12 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -38,13 +41,16 @@ public final class RequestOffload {
   private final RequestQueue queued;
   private final RequestQueue scans;
   private final RequestQueue blocking;
+  private final MarkerPlacement markers;
 
   public RequestOffload(
       World world,
       Supplier<MetadataImage> image,
+      Predicate<TopicPartition> hasSlowDisk,
       List<EventLoop> groupLoops,
       List<EventLoop> transactionLoops) {
     this.image = image;
+    markers = new MarkerPlacement(hasSlowDisk);
     this.transactionLoops = transactionLoops;
     shareLoops = ShareCoordinatorHost.loops(world);
     controllerLoops = List.of(world.serviceLoop("isr-changes"));
@@ -101,14 +107,16 @@ public final class RequestOffload {
     }
   }
 
-  private EventLoop pipelineOf(Request request) {
+  private Executor pipelineOf(Request request) {
     List<EventLoop> candidates =
         switch (request.api()) {
           case ADD_PARTITIONS_TO_TXN, WRITE_TXN_MARKERS -> transactionLoops;
           case ALTER_PARTITION, ASSIGN_REPLICAS_TO_DIRS -> controllerLoops;
           default -> shareLoops;
         };
-    return candidates.get(Math.floorMod(request.connection().id().hashCode(), candidates.size()));
+    EventLoop loop =
+        candidates.get(Math.floorMod(request.connection().id().hashCode(), candidates.size()));
+    return request.api() == ApiKeys.WRITE_TXN_MARKERS ? markers.queueOn(loop) : loop;
   }
 
   private void enqueue(RequestQueue queue, Request request, Runnable work) {
@@ -147,7 +155,10 @@ public final class RequestOffload {
 
     @Override
     public void handle(Request request, ApiMessage body, Responder out) {
-      Placement placement = RequestPlacement.of(body, image.get().topics());
+      Placement placement =
+          body instanceof WriteTxnMarkersRequestData write
+              ? markers.of(write)
+              : RequestPlacement.of(body, image.get().topics());
       EventLoop origin = request.connection().loop();
       if (origin.inLoop()) {
         dispatch(placement, request, body, out);

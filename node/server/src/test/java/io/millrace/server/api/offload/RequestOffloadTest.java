@@ -53,6 +53,7 @@ class RequestOffloadTest {
       new RequestOffload(
           node,
           () -> MetadataImage.EMPTY,
+          partition -> partition.topic().equals("on-a-slow-disk"),
           List.of(coordinator),
           List.of(node.serviceLoop("a"), node.serviceLoop("b")));
   private final List<String> handled = new ArrayList<>();
@@ -118,12 +119,34 @@ class RequestOffloadTest {
   }
 
   @Test
-  void pipelinedMarkersKeepTheirOrder() {
-    List<String> ids = IntStream.range(0, 100).mapToObj(String::valueOf).toList();
-    FakeConnection connection = connect();
-    run(() -> ids.forEach(id -> connection.send(id, new WriteTxnMarkersRequestData())));
+  void onlyAFewMarkersForFastDisksAreWrittenOnTheConnectionLoop() {
+    handler = _ -> handled.add("" + loop.inLoop());
+    run(() -> connect().send("broker", markers("orders", 21)));
+    run(() -> connect().send("broker", markers("on-a-slow-disk", 1)));
+    run(() -> connect().send("broker", markers("orders", 20)));
 
-    assertThat(handled).isEqualTo(ids);
+    assertThat(handled).containsExactly("false", "false", "true");
+  }
+
+  @Test
+  void smallMarkerRequestsDoNotOvertakeLargeOnes() {
+    FakeConnection connection = connect();
+    run(() -> {
+      for (int i = 0; i < 100; i++) {
+        connection.send("" + i, markers("orders", i % 10 == 5 ? 1_000 : 1));
+      }
+    });
+
+    assertThat(handled).isEqualTo(IntStream.range(0, 100).mapToObj(String::valueOf).toList());
+  }
+
+  private static WriteTxnMarkersRequestData markers(String topic, int partitions) {
+    var written =
+        new WriteTxnMarkersRequestData.WritableTxnMarkerTopic()
+            .setName(topic)
+            .setPartitionIndexes(IntStream.range(0, partitions).boxed().toList());
+    var marker = new WriteTxnMarkersRequestData.WritableTxnMarker().setTopics(List.of(written));
+    return new WriteTxnMarkersRequestData().setMarkers(List.of(marker));
   }
 
   /// The queues rely on having one request per connection.
