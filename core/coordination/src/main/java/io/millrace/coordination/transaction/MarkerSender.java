@@ -4,6 +4,7 @@ import io.millrace.coordination.transaction.MarkerWriter.Marker;
 import io.millrace.peer.PeerRequest;
 import io.millrace.peer.ResponseHandler;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.Timer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -127,8 +128,11 @@ final class MarkerSender {
             then.run();
           }
         };
-    work.waiters.add(once);
-    loop.schedule(mostNanos, once);
+    Timer timeout = loop.schedule(mostNanos, once);
+    work.waiters.add(() -> {
+      timeout.cancel();
+      once.run();
+    });
   }
 
   /// Another coordinator goes on with what this shard has decided.

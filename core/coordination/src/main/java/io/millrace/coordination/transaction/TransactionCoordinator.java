@@ -231,8 +231,8 @@ public final class TransactionCoordinator implements AutoCloseable {
   /// Asks again, once, where the id's former transaction is still ending.
   private <T> CompletableFuture<T> patiently(
       String transactionalId, Supplier<CompletableFuture<T>> request, Predicate<T> isConcurrent) {
-    return request
-        .get()
+    return operations
+        .afterCompletion(transactionalId, request)
         .thenCompose(answer -> {
           if (!isConcurrent.test(answer)) {
             return CompletableFuture.completedFuture(answer);
@@ -244,7 +244,10 @@ public final class TransactionCoordinator implements AutoCloseable {
                   markers.whenEnded(
                       transactionalId,
                       PATIENCE_NANOS,
-                      () -> request.get().thenAccept(second::complete)));
+                      () ->
+                          operations
+                              .afterCompletion(transactionalId, request)
+                              .thenAccept(second::complete)));
           return second;
         });
   }
@@ -350,19 +353,22 @@ public final class TransactionCoordinator implements AutoCloseable {
     if (transactionalId.isEmpty()) {
       return refused(Errors.INVALID_REQUEST);
     }
-    return operations.decide(
-        "end",
-        shardOf(transactionalId),
-        shard ->
-            version.supportsEpochBump()
-                ? shard.confirmIfFinal(
-                    transactionalId,
-                    shard.endAndBump(transactionalId, producerId, epoch, commit),
-                    ProducerIdentity::error)
-                // A success needs it too: the end of a later transaction looks like a retry.
-                : shard.confirm(
-                    transactionalId, shard.end(transactionalId, producerId, epoch, commit)),
-        (error, _) -> ProducerIdentity.refused(error));
+    return operations.afterCompletion(
+        transactionalId,
+        () ->
+            operations.decide(
+                "end",
+                shardOf(transactionalId),
+                shard ->
+                    version.supportsEpochBump()
+                        ? shard.confirmIfFinal(
+                            transactionalId,
+                            shard.endAndBump(transactionalId, producerId, epoch, commit),
+                            ProducerIdentity::error)
+                        // A success needs it too: a later transaction's end looks like a retry.
+                        : shard.confirm(
+                            transactionalId, shard.end(transactionalId, producerId, epoch, commit)),
+                (error, _) -> ProducerIdentity.refused(error)));
   }
 
   private void abortTimedOut() {
@@ -418,16 +424,19 @@ public final class TransactionCoordinator implements AutoCloseable {
 
   /// One transactional id, for DescribeTransactions.
   public CompletableFuture<TransactionView> describe(String transactionalId) {
-    return operations.read(
-        "describe",
-        shardOf(transactionalId),
-        (shard, offset) -> {
-          Transaction known = shard.describe(transactionalId, offset);
-          return known == null
-              ? TransactionView.refused(transactionalId, Errors.TRANSACTIONAL_ID_NOT_FOUND)
-              : TransactionView.of(transactionalId, known);
-        },
-        error -> TransactionView.refused(transactionalId, error));
+    return operations.afterCompletion(
+        transactionalId,
+        () ->
+            operations.read(
+                "describe",
+                shardOf(transactionalId),
+                (shard, offset) -> {
+                  Transaction known = shard.describe(transactionalId, offset);
+                  return known == null
+                      ? TransactionView.refused(transactionalId, Errors.TRANSACTIONAL_ID_NOT_FOUND)
+                      : TransactionView.of(transactionalId, known);
+                },
+                error -> TransactionView.refused(transactionalId, error)));
   }
 
   /// The producers whose commits include this deleted topic, and may not be recorded in

@@ -4,15 +4,18 @@ import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Faults;
 import io.millrace.runtime.Invariant;
+import io.millrace.runtime.Timer;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -25,11 +28,20 @@ import org.slf4j.LoggerFactory;
 
 /// Runs reads and writes on the transaction shards, and completes the transactions that a write has
 /// decided: it sends their markers, and then writes their final state. Any thread.
+///
+/// No client waits for the final state, so it is deferred, and shares a replicated write with the
+/// id's next record. The producer cannot begin another transaction before that write is committed.
+/// So a coordinator that takes over in between only repeats markers that end nothing.
 final class TransactionOperations {
 
   private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinator.class);
   private static final long RETRY_NANOS = 100_000_000L;
   private static final long RESUME_NANOS = 1_000_000_000L;
+
+  /// The longest deferral of a final state. A busy producer begins its next transaction sooner.
+  private static final long DEFERRAL_NANOS = 100_000_000L;
+
+  private record Deferred(Ending ending, Timer deadline) {}
 
   private final CoordinatorRuntime<TransactionShard, CoordinatorRecord> runtime;
   private final ShardHosting hosting;
@@ -41,6 +53,9 @@ final class TransactionOperations {
 
   /// Shards that are about to be looked through; on [#loop].
   private final Set<TopicPartition> resuming = new HashSet<>();
+
+  /// By transactional id. Only its shard's loop changes an entry.
+  private final Map<String, Deferred> deferred = new ConcurrentHashMap<>();
 
   private volatile RestorableTopics restorable = RestorableTopics.NONE;
   private volatile boolean serving;
@@ -68,6 +83,22 @@ final class TransactionOperations {
 
   void setServing(boolean serving) {
     this.serving = serving;
+  }
+
+  /// Schedules an operation behind the id's deferred completion, if there is one. One step of the
+  /// shard's loop queues both, so their records get into one batch.
+  <T> CompletableFuture<T> afterCompletion(
+      String transactionalId, Supplier<CompletableFuture<T>> operation) {
+    if (!(deferred.get(transactionalId) instanceof Deferred waiting)) {
+      return operation.get();
+    }
+    return CompletableFuture.supplyAsync(
+            () -> {
+              endDeferral(transactionalId);
+              return operation.get();
+            },
+            hosting.loopOf(waiting.ending.shard()))
+        .thenCompose(Function.identity());
   }
 
   <T> CompletableFuture<T> decide(
@@ -137,9 +168,12 @@ final class TransactionOperations {
   /// All partitions that still exist have their markers. On the shard's loop.
   private void onTold(Ending ending) {
     Transaction ended = ending.transaction();
+    if (ended.isCommitted()) {
+      counters.onCommitted(hosting.time().milliseconds() - ended.updatedMs());
+    }
     List<Uuid> deleted = ended.isCommitted() ? deletedTopics(ended) : List.of();
     if (deleted.isEmpty()) {
-      complete(ending);
+      deferCompletion(ending);
     } else {
       restorable
           .recordCommit(ended.producerId(), deleted)
@@ -147,15 +181,32 @@ final class TransactionOperations {
     }
   }
 
+  private void deferCompletion(Ending ending) {
+    String id = ending.transactionalId();
+    Timer deadline = hosting.loopOf(ending.shard()).schedule(DEFERRAL_NANOS, () -> endDeferral(id));
+    if (deferred.put(id, new Deferred(ending, deadline)) instanceof Deferred ofFormerEpoch) {
+      ofFormerEpoch.deadline.cancel();
+    }
+  }
+
+  private void endDeferral(String transactionalId) {
+    if (deferred.remove(transactionalId) instanceof Deferred waiting) {
+      waiting.deadline.cancel();
+      if (isPending(waiting.ending)) {
+        complete(waiting.ending);
+      }
+    }
+  }
+
+  private boolean isPending(Ending ending) {
+    return serving && markersOf(ending.shard()).isPending(ending);
+  }
+
   /// All partitions know how it ended. On the shard's loop.
   private void complete(Ending ending) {
     decide("complete", ending.shard(), shard -> shard.complete(ending), (error, _) -> error)
         .thenAccept(error -> {
           if (error == Errors.NONE) {
-            if (ending.transaction().isCommitted()) {
-              counters.onCommitted(
-                  hosting.time().milliseconds() - ending.transaction().updatedMs());
-            }
             withMarkers(ending.shard(), markers -> markers.forget(ending));
           } else {
             hosting.loopOf(ending.shard()).schedule(RETRY_NANOS, () -> retryCompletion(ending));
@@ -165,7 +216,7 @@ final class TransactionOperations {
 
   /// Even after NOT_COORDINATOR, which a full disk causes while the shard stays here.
   private void retryCompletion(Ending ending) {
-    if (serving && markersOf(ending.shard()).isPending(ending)) {
+    if (isPending(ending)) {
       complete(ending);
     }
   }

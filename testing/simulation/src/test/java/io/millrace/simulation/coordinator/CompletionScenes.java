@@ -34,6 +34,28 @@ public final class CompletionScenes {
     assertThat(cluster.end(cluster.leader(TRANSACTIONS), commit)).isEqualTo(Errors.NONE);
   }
 
+  /// The markers are committed, and the completion record still waits for the producer.
+  public static void aNewCoordinatorWritesADeferredCompletion() {
+    var cluster = new CoordinatorCluster(3, Map.of());
+    SimulatedNode old = cluster.leader(TRANSACTIONS);
+    var commit = cluster.beginTransaction("id");
+    long open = replica(old, TRANSACTIONS).logEndOffset();
+    assertThat(cluster.end(old, commit)).isEqualTo(Errors.NONE);
+    cluster.stage.world.runFor(SteadyCluster.SECOND / 20);
+    assertThat(replica(cluster.leader(DATA), DATA).highWatermark()).isEqualTo(2);
+    assertThat(replica(old, TRANSACTIONS).logEndOffset())
+        .as("only the decision")
+        .isEqualTo(open + 1);
+
+    old.kill();
+    cluster.pass(5);
+
+    assertThat(replica(cluster.leader(TRANSACTIONS), TRANSACTIONS).highWatermark())
+        .isEqualTo(open + 2);
+    assertThat(cluster.transactionState("id")).isEqualTo("CompleteCommit");
+    assertThat(cluster.end(cluster.leader(TRANSACTIONS), commit)).isEqualTo(Errors.NONE);
+  }
+
   /// The storage error appears as NOT_COORDINATOR, although the shard does not move.
   public static void aCommitCompletesAfterTheDiskWasFull() {
     var cluster = new CoordinatorCluster(1, Map.of("metadata.max.idle.interval.ms", "0"));
