@@ -28,8 +28,17 @@ public record Patience(int timeoutMs, int heldMs, int longestMs) {
 
   /// From the sending on.
   long answerNanos(RoundTrip link) {
-    long spike = heldMs > 0 ? Math.min(SPIKE_FACTOR * link.usualNanos(), MAX_SPIKE_NANOS) : 0;
-    long wanted = Math.max(0, heldMs) * 1_000_000L + Math.max(spike, link.longestNanos());
+    long wanted = Math.max(0, heldMs) * 1_000_000L + link.longestNanos();
+    if (heldMs > 0) {
+      wanted = Math.max(wanted, fetchNanos(link));
+    }
     return Math.max(timeoutMs * 1_000_000L, Math.min(wanted, longestMs * 1_000_000L));
+  }
+
+  /// A fetch waits at least as long as its connection does. Its retry would only queue behind it,
+  /// and its late response would be discarded.
+  private long fetchNanos(RoundTrip link) {
+    long spike = Math.min(SPIKE_FACTOR * link.usualNanos(), MAX_SPIKE_NANOS);
+    return Math.max(heldMs * 1_000_000L + spike, PeerConnection.SILENCE_NANOS);
   }
 }

@@ -65,7 +65,7 @@ public final class PeerConnection {
   private static final int LONGEST_GREETING_MS = 10_000;
 
   /// From the first request on that nobody has answered in time.
-  private static final long SILENCE_NANOS = 1_000_000_000L;
+  static final long SILENCE_NANOS = 1_000_000_000L;
 
   private enum State {
     IDLE,

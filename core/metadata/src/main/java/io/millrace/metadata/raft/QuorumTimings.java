@@ -12,7 +12,7 @@ import org.apache.kafka.raft.QuorumConfig;
 /// - `controller.quorum.append.linger.ms` is 0: the controller writes an operation's records at
 ///   once and waits for their commit, so that lingering only delays it (Kafka: 25).
 /// - `controller.quorum.request.timeout.ms` is a third of the fetch timeout: with Kafka's 2,000 for
-///   both, one lost packet is an election.
+///   both, one lost packet is an election. A fetch that has been sent waits at least a second.
 /// - `controller.quorum.election.timeout.ms` is 500 (Kafka: 1,000): what it bounds is a vote, which
 ///   takes two round trips and a sync; the first election of a start waits for it.
 /// - `controller.quorum.election.backoff.max.ms` is 400 (Kafka: 1,000): of the two successors of a

@@ -1,6 +1,7 @@
 package io.millrace.simulation.scene;
 
 import static io.millrace.simulation.SteadyCluster.SECOND;
+import static io.millrace.simulation.scene.Stage.check;
 
 import io.millrace.simulation.SteadyCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
@@ -23,6 +24,21 @@ public final class SlowLinkScenes {
       stage.await(node.name() + " is fenced", () -> stage.cluster.fenced().contains(node.id()));
       node.start();
       stage.await(node.name() + " serves again", stage.cluster::allReady);
+    }
+  }
+
+  /// Kafka's fetches time out after 2 s, so its quorum keeps its leader too.
+  public static void aJumpOfTheRoundTripCausesNoElection() {
+    var stage = new SteadyCluster(1, 3, Map.of()).start();
+    int reigns = stage.cluster.reigns();
+    for (int phase = 0; phase < 8; phase++) {
+      stage.world.runFor(15 * SECOND + phase * SECOND / 16);
+
+      stage.world.network().everyLink(link -> link.latency(SECOND * 2 / 5, SECOND * 9 / 20));
+      stage.world.runFor(5 * SECOND);
+
+      check(stage.cluster.reigns() == reigns, "an election in round " + phase);
+      stage.world.network().calm();
     }
   }
 }
