@@ -4,6 +4,7 @@ import io.millrace.metadata.controller.PlainWrites;
 import io.millrace.network.request.connection.RequestChannel;
 import io.millrace.runtime.Mailbox;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The Produce requests of one connection that wait for acknowledgements.
@@ -73,10 +74,18 @@ final class ConnectionProduces {
     waiting.remove(request);
   }
 
+  /// Kafka reads a request only after its response to the previous one, so one `timeout.ms` fails
+  /// one request. Each further failure would duplicate the records without idempotence.
   private void expire() {
     long nowNanos = connection.context().nanos();
-    List<PendingProduce> expired =
-        waiting.stream().filter(request -> request.deadlineNanos() - nowNanos <= 0).toList();
+    List<PendingProduce> expired = new ArrayList<>();
+    for (PendingProduce request : waiting) {
+      if (request.isPlain() && !expired.isEmpty()) {
+        request.startTimeout(nowNanos);
+      } else if (request.deadlineNanos() - nowNanos <= 0) {
+        expired.add(request);
+      }
+    }
     expired.forEach(waiting::remove);
     waiting.forEach(request -> deadline.setIfEarlier(request.deadlineNanos()));
     expired.forEach(PendingProduce::onTimeout);

@@ -59,6 +59,7 @@ final class PendingProduce extends Answer {
 
   private int queued;
   private long records;
+  private boolean plain;
   private boolean waiting;
   private boolean reusable;
   private long deadlineNanos;
@@ -81,6 +82,7 @@ final class PendingProduce extends Answer {
     topicCount = 0;
     partitionCount = 0;
     records = 0;
+    plain = false;
     reusable = true;
   }
 
@@ -94,6 +96,11 @@ final class PendingProduce extends Answer {
 
   short acks() {
     return acks;
+  }
+
+  /// Whether a retry would store records again.
+  boolean isPlain() {
+    return plain;
   }
 
   long deadlineNanos() {
@@ -185,6 +192,7 @@ final class PendingProduce extends Answer {
 
   /// The request has a batch without idempotence.
   void onPlainWrite() {
+    plain = true;
     // The nodes' own writers expect changes of leaders.
     if (!owner().connection().isNode()) {
       owner().plainWrites().onWrite();
@@ -211,11 +219,14 @@ final class PendingProduce extends Answer {
       waiting = true;
       // As in Kafka, acks=1 has no timeout: the retry would store the records again.
       if (acks == -1) {
-        long nowNanos = connection.context().nanos();
-        deadlineNanos = nowNanos + Math.max(0, timeoutMs) * 1_000_000L;
+        startTimeout(connection.context().nanos());
         owner().await(this);
       }
     }
+  }
+
+  void startTimeout(long nowNanos) {
+    deadlineNanos = nowNanos + Math.max(0, timeoutMs) * 1_000_000L;
   }
 
   /// @return whether acknowledgements are outstanding; the last of them then posts to the loop

@@ -134,6 +134,23 @@ class PendingProduceTest extends LeaderStage {
   }
 
   @Test
+  void oneTimeoutFailsOneRequestWithoutIdempotence() {
+    for (int i = 0; i < 3; i++) {
+      send(DEFAULT_TIMEOUT_MS, batch(0));
+      stage.pass(1_000);
+    }
+    stage.pass(2 * DEFAULT_TIMEOUT_MS - 4_000);
+    assertThat(response()).containsExactly("0 REQUEST_TIMED_OUT -1");
+    assertThat(client.frames).isEmpty();
+
+    stage.pass(2_000);
+    publish(commit(0));
+
+    assertThat(response()).containsExactly("0 REQUEST_TIMED_OUT -1");
+    assertThat(response()).containsExactly("0 NONE 2");
+  }
+
+  @Test
   void aLaterRequestGetsNothingFromAnEarlierOne() {
     send(DEFAULT_TIMEOUT_MS, batch(0), batch(1));
     publish(commit(0), commit(1));
