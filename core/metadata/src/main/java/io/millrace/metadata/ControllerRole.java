@@ -6,7 +6,6 @@ import io.millrace.metadata.controller.ControllerRegistrar;
 import io.millrace.metadata.controller.RegionSupportWarning;
 import io.millrace.metadata.controller.ThrottleExpiry;
 import io.millrace.metadata.evidence.BrokerEvidence;
-import io.millrace.metadata.evidence.InheritedSilence;
 import io.millrace.metadata.evidence.LeaderEvidence;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.recovery.FormerVoterFence;
@@ -18,21 +17,19 @@ import java.util.List;
 /// @param registrar keeps it registered
 /// @param brokers fences those that died, while this controller is the active one
 /// @param leader replaces one that died, while another controller is
-/// @param silence goes on with the silence of the active controller before this one
 /// @param elections gets leaders for partitions that wait for a former replica
 record ControllerRole(
     ControllerHost host,
     ControllerRegistrar registrar,
     BrokerEvidence brokers,
     LeaderEvidence leader,
-    InheritedSilence silence,
     BlockedElections elections,
     ThrottleExpiry throttles,
     RegionSupportWarning regionSupport,
     FormerVoterFence fence) {
 
   List<ImageListener> duties() {
-    return List.of(registrar, brokers, leader, silence, elections, throttles, regionSupport, fence);
+    return List.of(registrar, brokers, leader, host, elections, throttles, regionSupport, fence);
   }
 
   void stop() {

@@ -7,7 +7,6 @@ import io.millrace.metadata.broker.Lease;
 import io.millrace.metadata.broker.ProducerIds;
 import io.millrace.metadata.broker.RegionStartCheck;
 import io.millrace.metadata.broker.RestoreCheck;
-import io.millrace.metadata.broker.SessionTracker;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumEndpoints;
@@ -29,7 +28,6 @@ import io.millrace.metadata.controller.RegionSupportWarning;
 import io.millrace.metadata.controller.ThrottleExpiry;
 import io.millrace.metadata.evidence.BrokerEvidence;
 import io.millrace.metadata.evidence.ClusterStop;
-import io.millrace.metadata.evidence.InheritedSilence;
 import io.millrace.metadata.evidence.LeaderEvidence;
 import io.millrace.metadata.format.BootstrapFile;
 import io.millrace.metadata.identity.ClusterIncarnation;
@@ -185,7 +183,6 @@ public final class QuorumNode {
                     settings.interBrokerListenerName(),
                     channel),
                 new LeaderEvidence(world, controlLoop, identity.nodeId(), raft, locator),
-                new InheritedSilence(identity.nodeId(), raft, host),
                 new BlockedElections(identity.nodeId(), host.controller()),
                 new ThrottleExpiry(identity.nodeId(), metadataLoop, world.clock(), host),
                 new RegionSupportWarning(config.originals(), locator::mayBeVoter),
@@ -231,12 +228,15 @@ public final class QuorumNode {
       long previousBrokerEpoch) {
     Map<Path, Uuid> logDirs = identity.logDirectoryIds();
     boolean hasRegion = Rack.parse(config.getString(ServerConfigs.BROKER_RACK_CONFIG)) != null;
-    var session = new SessionTracker(channel, world.clock(), config);
+    int intervalMs = config.getInt(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG);
+    long sessionMs = config.getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
+    // Half of the slack is for a late response. In the other half, followers copy the last records.
+    var session = new Lease((intervalMs + sessionMs) / 2 * 1_000_000);
     BrokerLifecycle lifecycle =
         new BrokerLifecycle(
             controlLoop,
             world.clock(),
-            session,
+            channel,
             new BrokerIdentity(
                 identity.clusterId(),
                 identity.nodeId(),
@@ -247,7 +247,8 @@ public final class QuorumNode {
                 config.getString(ServerConfigs.BROKER_RACK_CONFIG),
                 previousBrokerEpoch,
                 unstable(config)),
-            config.getInt(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG),
+            intervalMs,
+            session,
             () -> hasRegion && isControllerSilent());
     raft.reportPlainWrites(lifecycle.plainWrites()::areRecent);
     // Before all other listeners, so that a broker that fails the check loads no partition.
@@ -258,7 +259,7 @@ public final class QuorumNode {
             id -> id != nodeId && locator.isVoter(id)));
     return new BrokerRole(
         lifecycle,
-        session.lease(),
+        session,
         new ProducerIds(controlLoop, channel, identity.nodeId(), lifecycle::brokerEpoch));
   }
 
@@ -430,7 +431,7 @@ public final class QuorumNode {
     return brokerRole().lifecycle();
   }
 
-  /// See [SessionTracker]. Only on a broker.
+  /// Renewed by heartbeats, and expires before the session can. Only on a broker.
   public Lease sessionLease() {
     return brokerRole().session();
   }

@@ -94,7 +94,7 @@ final class BrokerServices implements ReplicaHost, FetcherHost {
     Runnable recheck = () -> reportLoop.execute(recheckFollowers);
     this.links = new RegionLinks(this, environment.world().controlLoop(), recheck);
     this.metadataLease = new Lease(replication.metadataPatienceNanos());
-    this.lease = new LeaderLease(this, session, metadataLease, links, recheck);
+    this.lease = new LeaderLease(this, session, metadataLease, links::isRemote, recheck);
     this.logStarts = new LogStarts(directories, reportLoop);
   }
 

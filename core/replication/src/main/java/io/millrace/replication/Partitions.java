@@ -15,6 +15,7 @@ import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.hosted.LateReplicas;
 import io.millrace.replication.hosted.ReplicaPlacement;
 import io.millrace.replication.hosted.TopicTable;
+import io.millrace.replication.lease.LeaderLease;
 import io.millrace.replication.limits.ReplicationQuotas;
 import io.millrace.replication.limits.ReplicationSettings;
 import io.millrace.replication.move.DirectoryMoves;
@@ -207,6 +208,10 @@ public final class Partitions implements ImageListener {
   /// The round trip to a broker that this one has fetched from; -1 if unknown. Any thread.
   public long roundTripNanosTo(int broker) {
     return fetchers.roundTripNanos(broker);
+  }
+
+  public LeaderLease lease() {
+    return services.lease();
   }
 
   public RegionLinks regionLinks() {

@@ -18,7 +18,6 @@ import io.millrace.peer.ClusterPeers;
 import io.millrace.replication.LoadListener;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.TopicTable;
-import io.millrace.replication.region.Isolation;
 import io.millrace.replication.report.ControllerReports;
 import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.EventLoop;
@@ -239,10 +238,6 @@ final class BrokerAssembly {
 
   Partitions partitions() {
     return partitions;
-  }
-
-  Isolation isolation() {
-    return partitions.regionLinks().isolation();
   }
 
   /// Which of its partitions get more than their share.

@@ -394,7 +394,7 @@ public final class NodeAssembly {
               this::openToClients,
               () -> serveClients(rights, onReady));
       broker = assembled;
-      assembled.isolation().disconnectClientsWith(path::disconnectClients);
+      assembled.partitions().lease().disconnectClientsWith(path::disconnectClients);
       brokerApis = clocks.serve(assembled.apis(nodeApis));
       metrics.addAll(
           BrokerMetrics.of(

@@ -2,7 +2,6 @@ package io.millrace.server;
 
 import io.millrace.config.NodeConfig;
 import io.millrace.metadata.QuorumNode;
-import io.millrace.replication.region.Isolation;
 import io.millrace.server.http.NodeState;
 import io.millrace.server.http.SyncState;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -18,7 +17,7 @@ record NodeReadiness(NodeConfig config, QuorumNode quorum, @Nullable BrokerAssem
   NodeState state() {
     if (broker != null) {
       BrokerRegistration self = quorum.image().cluster().broker(config.nodeId());
-      return self == null || self.fenced() || broker.isolation().state() == Isolation.State.FENCED
+      return self == null || self.fenced() || broker.partitions().lease().isFenced()
           ? NodeState.FENCED
           : NodeState.READY;
     }

@@ -12,6 +12,7 @@ import io.millrace.simulation.scene.BusyLoopScenes;
 import io.millrace.simulation.scene.CrashedReplicaScenes;
 import io.millrace.simulation.scene.DroppedPacketScenes;
 import io.millrace.simulation.scene.ErasureScenes;
+import io.millrace.simulation.scene.FencingScenes;
 import io.millrace.simulation.scene.ForwardingScenes;
 import io.millrace.simulation.scene.GrowthScenes;
 import io.millrace.simulation.scene.InterventionCostScenes;
@@ -113,6 +114,7 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> failureDetection() {
     return SharedLoader.scenes(
+        FencingScenes.class,
         LeaderLeaseScenes.class,
         PausedLeaderScenes.class,
         SilentPeerScenes.class,

@@ -98,8 +98,13 @@ public final class Link {
 
   /// Like [#cut], and attempts to connect are refused, as by a firewall's reject rule.
   public Link reject() {
+    return rejectConnects().cut();
+  }
+
+  /// Attempts to connect are refused, and established connections continue.
+  public Link rejectConnects() {
     rejectsConnects = true;
-    return cut();
+    return this;
   }
 
   boolean rejectsConnects() {

@@ -85,6 +85,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private final Uuid firstIncarnation;
   private BrokerIdentity identity;
   private final long intervalMs;
+  private final Lease session;
   private final BooleanSupplier controllerUnreachable;
   private final List<Runnable> onRegistration = new ArrayList<>();
   private final List<Runnable> onCaughtUp = new ArrayList<>();
@@ -121,6 +122,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
       ControllerChannel controller,
       BrokerIdentity identity,
       int intervalMs,
+      Lease session,
       BooleanSupplier controllerUnreachable) {
     this.controllerUnreachable = controllerUnreachable;
     this.loop = loop;
@@ -130,6 +132,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
     this.nodeId = identity.brokerId();
     this.firstIncarnation = identity.incarnationId();
     this.intervalMs = intervalMs;
+    this.session = session;
     this.keepAlive = new PeriodicTask(intervalMs, this::sendKeepAlive);
     this.cordonedDirs = identity.cordonedLogDirs();
   }
@@ -365,7 +368,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
 
   private void sendKeepAlive() {
     if (inFlight && !controllerUnreachable.getAsBoolean()) {
-      controller.send(heartbeat(), ApiKeys.BROKER_HEARTBEAT.latestVersion(), loop, IGNORED);
+      ask(heartbeat(), ApiKeys.BROKER_HEARTBEAT.latestVersion(), IGNORED);
     }
   }
 
@@ -377,7 +380,24 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private void send(ApiMessage request, short version, OnAnswer onAnswer) {
     inFlight = true;
     sendAgainAtOnce = false;
-    controller.send(request, version, loop, reply -> onReply(reply, onAnswer));
+    ask(request, version, reply -> onReply(reply, onAnswer));
+  }
+
+  /// The lease counts from the sending of a heartbeat, and the session only from its arrival.
+  private void ask(ApiMessage request, short version, Consumer<ControllerReply> onReply) {
+    long sentNanos = clock.nanos();
+    controller.send(
+        request,
+        version,
+        loop,
+        reply -> {
+          if (reply instanceof ControllerReply.Answered(BrokerHeartbeatResponseData response)
+              && response.errorCode() == Errors.NONE.code()
+              && !response.isFenced()) {
+            session.renew(sentNanos, clock.nanos());
+          }
+          onReply.accept(reply);
+        });
   }
 
   private void onReply(ControllerReply reply, OnAnswer onAnswer) {

@@ -39,7 +39,6 @@ final class BrokerSessionLengths {
     }
   }
 
-  private final int nodeId;
   private final Clock clock;
   private final SessionLength length;
   private final IntPredicate mayRunKafka;
@@ -48,14 +47,8 @@ final class BrokerSessionLengths {
   /// By broker id, since this controller was elected.
   private final Map<Integer, Session> sessions = new TreeMap<>();
 
-  /// @param nodeId of this controller
   BrokerSessionLengths(
-      int nodeId,
-      Clock clock,
-      SessionLength length,
-      IntPredicate mayRunKafka,
-      Extension extension) {
-    this.nodeId = nodeId;
+      Clock clock, SessionLength length, IntPredicate mayRunKafka, Extension extension) {
     this.clock = clock;
     this.length = length;
     this.mayRunKafka = mayRunKafka;
@@ -69,9 +62,6 @@ final class BrokerSessionLengths {
       session.gaps.answered(Math.clamp(now - session.startNanos, 0, LONGEST_GAP_NANOS), 0);
     }
     start(session, request.brokerId(), PlainWrites.areReported(request), now);
-    if (isAlone()) {
-      session.reasons.add(Reason.ONLY_BROKER);
-    }
     apply(session, request.brokerId(), request.brokerEpoch(), now);
   }
 
@@ -126,14 +116,6 @@ final class BrokerSessionLengths {
       }
     });
     return length.fixed() ? Set.of() : silent;
-  }
-
-  /// Whether only the broker in this process has sent heartbeats, and so has the longest session.
-  synchronized boolean isAlone() {
-    return !length.fixed()
-        && sessions.containsKey(nodeId)
-        && sessions.entrySet().stream()
-            .allMatch(it -> (it.getKey() == nodeId) == (it.getValue().heartbeats > 0));
   }
 
   private void start(Session session, int broker, boolean plainWrites, long nowNanos) {

@@ -8,6 +8,7 @@ import io.millrace.metadata.config.Plugins;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.controller.SessionLength.Reason;
+import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.impairment.ClusterConditions;
 import io.millrace.metadata.impairment.DirectoryCondition;
 import io.millrace.metadata.impairment.LeadershipClaims;
@@ -53,7 +54,9 @@ import org.apache.kafka.controller.IsrRequirements;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.QuorumFeatures;
 import org.apache.kafka.controller.RegionReassignments;
+import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.loader.LoaderManifest;
 import org.apache.kafka.metadata.BrokerHeartbeatReply;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.BrokerRegistrationReply;
@@ -81,13 +84,15 @@ import org.slf4j.LoggerFactory;
 /// The controller brings one thread of its own, its event queue; the simulator puts a queue of its
 /// own in that class's place. Its calls may be made from any thread; their futures complete on that
 /// queue, so that whoever waits hops to its own loop.
-public final class ControllerHost implements AutoCloseable {
+public final class ControllerHost implements ImageListener, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ControllerHost.class);
 
   private static final ControllerRequestContext NOBODY =
       OwnRequests.context(new RequestHeaderData(), OptionalLong.empty());
 
+  private final int nodeId;
+  private final RaftHost raft;
   private final QuorumController controller;
   private final Reassignments reassignments;
   private final ClusterConditions conditions = new ClusterConditions();
@@ -109,6 +114,7 @@ public final class ControllerHost implements AutoCloseable {
   private final QueueDelays queue;
   private final DelegationTokenCache tokens;
   private final List<AutoCloseable> policies = new ArrayList<>();
+  private int lastLeaderId = -1;
   private volatile boolean closed;
 
   /// Logged once each, because a refused broker retries ten times a second.
@@ -116,6 +122,7 @@ public final class ControllerHost implements AutoCloseable {
 
   private ControllerHost(
       int nodeId,
+      RaftHost raft,
       QuorumController controller,
       Map<String, ?> staticProperties,
       RunningClock clock,
@@ -129,6 +136,8 @@ public final class ControllerHost implements AutoCloseable {
       MetricsRegistry metrics,
       QueueDelays queue,
       DelegationTokenCache tokens) {
+    this.nodeId = nodeId;
+    this.raft = raft;
     this.controller = controller;
     this.latestImage = image;
     this.staticProperties = staticProperties;
@@ -136,7 +145,7 @@ public final class ControllerHost implements AutoCloseable {
     this.requirements = new IsrRequirements(controller, staticProperties);
     this.impaired = new ImpairedReplicas(controller, conditions, requirements);
     this.idleRecords =
-        new IdleRecords(controller, loop, () -> standalone && !closed && hasOtherBroker(nodeId));
+        new IdleRecords(controller, loop, () -> standalone && !closed && hasOtherBroker());
     this.restarts = new BrokerRestarts(nodeId, clock, sessionTimeoutNanos);
     this.reassignments =
         new Reassignments(
@@ -150,7 +159,6 @@ public final class ControllerHost implements AutoCloseable {
     this.sessionTimeoutNanos = sessionTimeoutNanos;
     this.sessions =
         new BrokerSessionLengths(
-            nodeId,
             clock,
             new SessionLength(sessionTimeoutNanos, sessionIsFixed),
             id ->
@@ -235,6 +243,7 @@ public final class ControllerHost implements AutoCloseable {
       ControllerHost host =
           new ControllerHost(
               identity.nodeId(),
+              raft,
               builder.build(),
               config.originals(),
               clock,
@@ -302,11 +311,10 @@ public final class ControllerHost implements AutoCloseable {
         return new IllegalStateException(message, cause);
       };
 
-  /// As often as the controller looks whose session is over. A node alone has a long session, and
-  /// is woken less often.
+  /// As often as the controller looks whose session is over.
   private void tellThatItRuns() {
     if (!closed) {
-      long again = sessionTimeoutNanos / (sessions.isAlone() ? 2 : 8);
+      long again = sessionTimeoutNanos / 8;
       clock.runs(again);
       extendNeededSessions();
       loop.schedule(again, this::tellThatItRuns);
@@ -314,9 +322,6 @@ public final class ControllerHost implements AutoCloseable {
   }
 
   private void extendNeededSessions() {
-    if (sessions.isAlone()) {
-      return;
-    }
     boolean slow = controller.isActive() && queue.isSlow();
     Set<Integer> silent = sessions.silent();
     if (slow) {
@@ -392,7 +397,7 @@ public final class ControllerHost implements AutoCloseable {
     return reply.thenApply(accepted -> respond(request, accepted));
   }
 
-  private boolean hasOtherBroker(int nodeId) {
+  private boolean hasOtherBroker() {
     return latestImage.get().cluster().brokers().values().stream()
         .anyMatch(broker -> broker.id() != nodeId && !broker.fenced());
   }
@@ -446,13 +451,24 @@ public final class ControllerHost implements AutoCloseable {
         .setShouldShutDown(reply.shouldShutDown());
   }
 
-  /// Begins the brokers' sessions with this controller, which has just been elected. Any thread.
-  ///
-  /// @param formerId of the active controller before it; negative if there was no other
-  /// @param plainWrites whether that node had reported [PlainWrites]
-  /// @param image the latest, which tells the brokers' epochs
-  public void beginSessions(
-      ControllerLinks links, int formerId, boolean plainWrites, MetadataImage image) {
+  @Override
+  public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {}
+
+  /// Begins the brokers' sessions if this controller has been elected.
+  @Override
+  public void onLeaderChange(int leaderId, int epoch) {
+    int formerId = lastLeaderId == nodeId ? -1 : lastLeaderId;
+    if (leaderId >= 0) {
+      lastLeaderId = leaderId;
+    }
+    if (leaderId == nodeId) {
+      raft.links(links -> beginSessions(links, formerId));
+    }
+  }
+
+  /// @param formerId of the active controller before this one; negative if there was no other
+  private void beginSessions(ControllerLinks links, int formerId) {
+    MetadataImage image = latestImage.get();
     sessions.onElected();
     restarts.onElected();
     conditions.clear();
@@ -462,6 +478,7 @@ public final class ControllerHost implements AutoCloseable {
       return;
     }
     long silentNanos = links.silentNanos(formerId);
+    boolean plainWrites = raft.hasPlainWrites(formerId);
     controller
         .finalizedFeatures(NOBODY)
         .whenComplete((_, _) -> {

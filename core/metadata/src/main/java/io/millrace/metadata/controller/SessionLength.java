@@ -31,9 +31,7 @@ record SessionLength(long shortestNanos, boolean fixed) {
 
   /// Why an early fencing could end worse than Kafka's wait.
   enum Reason {
-    /// It runs in the controller's process, and no other broker could take over.
-    ONLY_BROKER,
-    /// It may run Apache Kafka, whose heartbeat interval exceeds the shortest session.
+    /// It may run Apache Kafka, which has no lease, and sends heartbeats only every 2 s.
     KAFKA_BROKER,
     /// See [PlainWrites].
     PLAIN_WRITES,

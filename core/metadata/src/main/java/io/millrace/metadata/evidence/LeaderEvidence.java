@@ -1,17 +1,17 @@
 package io.millrace.metadata.evidence;
 
 import io.millrace.metadata.controller.ControllerLocator;
+import io.millrace.metadata.evidence.ProcessWatch.Target;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.raft.RaftHost;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,24 +31,21 @@ public final class LeaderEvidence implements ImageListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderEvidence.class);
 
-  private final World world;
   private final EventLoop loop;
   private final int nodeId;
   private final RaftHost raft;
   private final ControllerLocator locator;
+  private final ProcessWatch watch;
   private List<Integer> controllers = List.of();
-  private @Nullable ProcessWatch watch;
-  private int toldEpoch = -1;
-  private boolean stopped;
 
   /// @param loop a connection loop
   public LeaderEvidence(
       World world, EventLoop loop, int nodeId, RaftHost raft, ControllerLocator locator) {
-    this.world = world;
     this.loop = loop;
     this.nodeId = nodeId;
     this.raft = raft;
     this.locator = locator;
+    this.watch = new ProcessWatch(world, loop, this::onRefused);
   }
 
   @Override
@@ -57,71 +54,46 @@ public final class LeaderEvidence implements ImageListener {
       List<Integer> registered = image.cluster().controllers().keySet().stream().sorted().toList();
       loop.execute(() -> {
         controllers = registered;
-        keepOthersReady();
+        raft.keepReady(controllersExcept(nodeId));
       });
     }
   }
 
   @Override
   public void onLeaderChange(int leaderId, int epoch) {
-    loop.execute(() -> follow(leaderId, epoch));
+    loop.execute(() -> {
+      raft.keepReady(controllersExcept(nodeId));
+      watch.watchOnly(
+          leaderId >= 0 && leaderId != nodeId && locator.locate(leaderId) instanceof Node leader
+              ? List.of(new Target(leaderId, epoch, leader.host(), leader.port()))
+              : List.of());
+    });
   }
 
-  private void keepOthersReady() {
-    List<Node> others = new ArrayList<>();
-    for (int id : controllers) {
-      Node other = id == nodeId ? null : locator.locate(id);
-      if (other != null) {
-        others.add(other);
-      }
-    }
-    raft.keepReady(others);
+  private List<Node> controllersExcept(int id) {
+    return controllers.stream()
+        .filter(it -> it != id)
+        .map(locator::locate)
+        .filter(Objects::nonNull)
+        .toList();
   }
 
-  private void follow(int leaderId, int epoch) {
-    keepOthersReady();
-    ProcessWatch former = watch;
-    watch = null;
-    if (former != null) {
-      former.stop();
-    }
-    if (leaderId < 0 || leaderId == nodeId || stopped) {
+  private void onRefused(Target leader, boolean wasHeld) {
+    if (!wasHeld) {
       return;
     }
-    Node leader = locator.locate(leaderId);
-    if (leader != null) {
-      ProcessWatch next =
-          new ProcessWatch(
-              world,
-              loop,
-              leader.host(),
-              leader.port(),
-              wasHeld -> onRefused(leaderId, epoch, wasHeld));
-      watch = next;
-      next.start();
-    }
-  }
-
-  private void onRefused(int leaderId, int epoch, boolean wasHeld) {
-    if (!wasHeld || epoch == toldEpoch) {
-      return;
-    }
-    toldEpoch = epoch;
-    List<Integer> successors =
-        controllers.stream().filter(id -> id != leaderId && locator.locate(id) != null).toList();
+    watch.watchOnly(List.of());
+    List<Integer> successors = controllersExcept(leader.nodeId()).stream().map(Node::id).toList();
     LOG.info(
         "Leader {} of epoch {} is dead: its listener refuses connections; {} may succeed it",
-        leaderId,
-        epoch,
+        leader.nodeId(),
+        leader.epoch(),
         successors);
-    raft.leaderHasDied(leaderId, epoch, successors);
+    raft.leaderHasDied(leader.nodeId(), (int) leader.epoch(), successors);
   }
 
   /// Watches nobody any more. Any thread.
   public void stop() {
-    loop.execute(() -> {
-      stopped = true;
-      follow(-1, -1);
-    });
+    loop.execute(watch::close);
   }
 }

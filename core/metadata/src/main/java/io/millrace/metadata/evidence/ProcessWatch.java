@@ -8,10 +8,13 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.runtime.Timer;
 import io.millrace.runtime.World;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Holds a connection to another process's listener and says nothing over it, to learn at once when
-/// the process dies. Works with any security protocol, since it never comes to that.
+/// Holds an idle connection to the listeners of other processes, to learn at once when one dies.
+/// Works with any security protocol, since it sends nothing.
 ///
 /// ```
 /// CONNECTING --open-->         HELD
@@ -33,84 +36,93 @@ public final class ProcessWatch {
   private static final long SOON_MS = 3;
   private static final long SILENT_RETRY_MS = 500;
 
+  /// @param epoch of a broker's registration, or of the quorum's leader
+  public record Target(int nodeId, long epoch, String host, int port) {}
+
   /// Told when nobody listens there.
   @FunctionalInterface
   public interface OnRefused {
     /// @param wasHeld whether this watch had a connection before, which ended
-    void refused(boolean wasHeld);
+    void refused(Target target, boolean wasHeld);
   }
 
   private final World world;
   private final EventLoop loop;
-  private final String host;
-  private final int port;
   private final OnRefused onRefused;
-  private @Nullable Attempt attempt;
-  private @Nullable Timer retry;
-  private boolean wasHeld;
-  private int retries;
-  private boolean stopped;
+  private final Map<Target, Watch> watches = new LinkedHashMap<>();
+  private boolean closed;
 
-  public ProcessWatch(World world, EventLoop loop, String host, int port, OnRefused onRefused) {
+  public ProcessWatch(World world, EventLoop loop, OnRefused onRefused) {
     this.world = world;
     this.loop = loop;
-    this.host = host;
-    this.port = port;
     this.onRefused = onRefused;
   }
 
-  boolean leadsTo(String otherHost, int otherPort) {
-    return host.equals(otherHost) && port == otherPort;
-  }
-
-  /// Whether the other side has closed a connection, and accepted none since.
-  public boolean wasClosed() {
-    return wasHeld && (attempt == null || attempt.connection == null);
-  }
-
-  public void start() {
-    retry = null;
-    if (!stopped) {
-      Attempt next = new Attempt();
-      attempt = next;
-      world.network().connect(loop, host, port, CONNECT_TIMEOUT_MS, next);
+  /// Keeps the connections of the targets that were already watched.
+  public void watchOnly(List<Target> targets) {
+    for (Watch watch : List.copyOf(watches.values())) {
+      if (!targets.contains(watch.target)) {
+        watches.remove(watch.target);
+        watch.stop();
+      }
+    }
+    for (Target target : targets) {
+      if (!closed && !watches.containsKey(target)) {
+        var watch = new Watch(target);
+        watches.put(target, watch);
+        watch.connect();
+      }
     }
   }
 
-  public void stop() {
-    stopped = true;
-    if (retry != null) {
-      retry.cancel();
-      retry = null;
-    }
-    Attempt current = attempt;
-    attempt = null;
-    if (current != null && current.connection != null) {
-      current.connection.close();
-    }
+  /// Whether the node is watched, and has closed no connection since it last accepted one.
+  public boolean hasSeenNoClose(int nodeId) {
+    return watches.values().stream()
+        .anyMatch(it -> it.target.nodeId == nodeId && (!it.wasHeld || it.connection != null));
   }
 
-  private void startSoon(long mostMs) {
-    startAfter(new Backoff(SOON_MS, mostMs).delayMs(retries++));
+  public void close() {
+    closed = true;
+    watchOnly(List.of());
   }
 
-  private void startAfter(long delayMs) {
-    if (!stopped) {
-      retry = loop.schedule(delayMs * 1_000_000, this::start);
-    }
-  }
-
-  /// One connection, from the attempt on.
-  private final class Attempt implements ConnectionHandler {
-    private final long begunNanos = world.clock().nanos();
+  /// One connection or attempt at a time.
+  private final class Watch implements ConnectionHandler {
+    private final Target target;
     private @Nullable Connection connection;
-    private long openedNanos;
+    private Timer retry = () -> {};
+    private long sinceNanos;
+    private int retries;
+    private boolean wasHeld;
+    private boolean stopped;
+
+    Watch(Target target) {
+      this.target = target;
+    }
+
+    private void connect() {
+      sinceNanos = world.clock().nanos();
+      world.network().connect(loop, target.host, target.port, CONNECT_TIMEOUT_MS, this);
+    }
+
+    private void connectAfter(long delayMs) {
+      retry = loop.schedule(delayMs * 1_000_000, this::connect);
+    }
+
+    private void stop() {
+      stopped = true;
+      retry.cancel();
+      if (connection != null) {
+        connection.close();
+      }
+    }
 
     @Override
     public void onOpen(Connection opened) {
       connection = opened;
-      openedNanos = world.clock().nanos();
-      if (attempt != this) {
+      sinceNanos = world.clock().nanos();
+      wasHeld = true;
+      if (stopped) {
         opened.close();
       }
     }
@@ -129,36 +141,22 @@ public final class ProcessWatch {
 
     @Override
     public void onClose(@Nullable Throwable cause) {
-      if (attempt != this) {
+      boolean wasOpen = connection != null;
+      connection = null;
+      if (stopped) {
         return;
       }
-      attempt = null;
-      if (connection == null) {
-        failedToConnect(cause);
-        return;
-      }
-      wasHeld = true;
-      if (isShort(openedNanos)) {
-        startSoon(RETRY_MS);
-      } else {
+      if (!wasOpen && PeerFailure.whileConnecting(cause).kind() == PeerFailure.Kind.REFUSED) {
+        connectAfter(RETRY_MS);
+        onRefused.refused(target, wasHeld);
+      } else if (world.clock().nanos() - sinceNanos < RETRY_MS * 1_000_000) {
+        connectAfter(new Backoff(SOON_MS, wasOpen ? RETRY_MS : SILENT_RETRY_MS).delayMs(retries++));
+      } else if (wasOpen) {
         retries = 0;
-        start();
-      }
-    }
-
-    private void failedToConnect(@Nullable Throwable cause) {
-      if (PeerFailure.whileConnecting(cause).kind() == PeerFailure.Kind.REFUSED) {
-        startAfter(RETRY_MS);
-        onRefused.refused(wasHeld);
-      } else if (isShort(begunNanos)) {
-        startSoon(SILENT_RETRY_MS);
+        connect();
       } else {
-        startAfter(SILENT_RETRY_MS);
+        connectAfter(SILENT_RETRY_MS);
       }
-    }
-
-    private boolean isShort(long sinceNanos) {
-      return world.clock().nanos() - sinceNanos < RETRY_MS * 1_000_000;
     }
   }
 }

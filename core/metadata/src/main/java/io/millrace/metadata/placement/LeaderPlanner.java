@@ -21,8 +21,8 @@ import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.server.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
-/// Decides every automatic move of a leader that no failure forces. A partition goes to its first
-/// replica, unless there is an [Obstacle]. The occasions differ only in when they ask:
+/// Decides every automatic move of a leader towards balance. A partition goes to its first replica,
+/// unless there is an [Obstacle]. The occasions differ only in when they ask:
 ///
 /// | occasion | asks for | method |
 /// |---|---|---|
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// | the balancer has no replicas to move | the partitions with a free slot | [#elects] |
 /// | `leader.imbalance.check.interval.seconds` | all partitions | [#periodic] |
 ///
-/// Failovers and an operator's elections do not ask.
+/// Failovers, an operator's elections and the reversal of a move from an impaired disk do not ask.
 ///
 /// @param properties the controller's static configuration
 /// @param enabled `auto.leader.rebalance.enable`
@@ -53,9 +53,7 @@ public record LeaderPlanner(
     /// Clients may not know its new address yet.
     RESTARTED,
     /// The controller would move the leader away again.
-    IMPAIRED,
-    /// The topic prefers another region, in which a replica could lead.
-    OTHER_REGION
+    IMPAIRED
   }
 
   /// The next steps towards the preferred regions. None of them copies data.
@@ -67,7 +65,7 @@ public record LeaderPlanner(
       List<TopicPartition> elections,
       Set<TopicPartition> pending) {}
 
-  public @Nullable Obstacle obstacle(String topic, PartitionRegistration partition) {
+  public @Nullable Obstacle obstacle(PartitionRegistration partition) {
     int first = partition.preferredReplica();
     if (!enabled) {
       return Obstacle.DISABLED;
@@ -77,22 +75,19 @@ public record LeaderPlanner(
       return Obstacle.OUT_OF_SYNC;
     } else if (restarted.contains(first)) {
       return Obstacle.RESTARTED;
-    } else if (impaired.test(first, partition.directory(first))) {
-      return Obstacle.IMPAIRED;
     }
-    List<Integer> inRegion = candidates(partition, regionOf(topic));
-    return inRegion.isEmpty() || inRegion.contains(first) ? null : Obstacle.OTHER_REGION;
+    return impaired.test(first, partition.directory(first)) ? Obstacle.IMPAIRED : null;
   }
 
-  public boolean elects(String topic, PartitionRegistration partition) {
-    return !partition.hasPreferredLeader() && obstacle(topic, partition) == null;
+  public boolean elects(PartitionRegistration partition) {
+    return !partition.hasPreferredLeader() && obstacle(partition) == null;
   }
 
   /// Whether a broker's claim to a partition leads to an election.
   public boolean grants(TopicIdPartition claim) {
-    return image.topics().getTopic(claim.topicId()) instanceof TopicImage topic
-        && topic.partitions().get(claim.partitionId()) instanceof PartitionRegistration partition
-        && elects(topic.name(), partition);
+    PartitionRegistration partition =
+        image.topics().getPartition(claim.topicId(), claim.partitionId());
+    return partition != null && elects(partition);
   }
 
   public List<TopicPartition> periodic() {
@@ -101,7 +96,7 @@ public record LeaderPlanner(
       topic
           .partitions()
           .forEach((index, partition) -> {
-            if (elects(topic.name(), partition)) {
+            if (elects(partition)) {
               elections.add(new TopicPartition(topic.name(), index));
             }
           });
@@ -109,9 +104,7 @@ public record LeaderPlanner(
     return elections;
   }
 
-  /// @param previous the pending partitions of the last plan. Only these are elected, so that a
-  ///   region that returns for a moment gets no leaders.
-  public RegionPlan byRegion(Set<TopicPartition> previous) {
+  public RegionPlan byRegion() {
     var plan = new RegionPlan(new LinkedHashMap<>(), new ArrayList<>(), new HashSet<>());
     for (TopicImage topic : new TreeMap<>(image.topics().topicsByName()).values()) {
       if (regionOf(topic.name()) instanceof String region) {
@@ -120,7 +113,6 @@ public record LeaderPlanner(
                 add(plan, new TopicPartition(topic.name(), index), partition, region));
       }
     }
-    plan.elections.retainAll(previous);
     return plan;
   }
 
@@ -140,7 +132,7 @@ public record LeaderPlanner(
       putFirst(plan, id, partition, candidates.get(id.partition() % candidates.size()));
     } else if (enabled) {
       plan.pending.add(id);
-      if (elects(id.topic(), partition)) {
+      if (elects(partition)) {
         plan.elections.add(id);
       }
     }
@@ -155,9 +147,9 @@ public record LeaderPlanner(
   }
 
   /// The active in-sync replicas in a region.
-  private List<Integer> candidates(PartitionRegistration partition, @Nullable String region) {
+  private List<Integer> candidates(PartitionRegistration partition, String region) {
     return Arrays.stream(partition.isr)
-        .filter(id -> region != null && isActive(id) && isIn(region, id))
+        .filter(id -> isActive(id) && isIn(region, id))
         .sorted()
         .boxed()
         .toList();

@@ -14,8 +14,6 @@ final class BrokerSessionLengthsTest {
   private static final long MS = 1_000_000;
   private static final long SESSION = 1_800 * MS;
 
-  private static final int CONTROLLER = 3;
-
   private long now;
 
   private final Clock clock = new FakeClock(() -> now);
@@ -25,7 +23,6 @@ final class BrokerSessionLengthsTest {
 
   private BrokerSessionLengths lengths(boolean isFixed) {
     return new BrokerSessionLengths(
-        CONTROLLER,
         clock,
         new SessionLength(SESSION, isFixed),
         _ -> false,
@@ -61,23 +58,6 @@ final class BrokerSessionLengthsTest {
   }
 
   @Test
-  void theControllersOwnBrokerHasTheLongestSessionUntilAnotherComes() {
-    BrokerSessionLengths lengths = lengths(false);
-    for (int i = 0; i < 20; i++) {
-      lengths.onHeartbeat(heartbeat(CONTROLLER, 7));
-      now += 500 * MS;
-    }
-    assertThat(extended).hasSize(20).containsOnly(7_200L);
-
-    lengths.onHeartbeat(heartbeat(1, 8));
-    extended.clear();
-    lengths.onHeartbeat(heartbeat(CONTROLLER, 7));
-
-    assertThat(extended).isEmpty();
-    assertThat(lengths.isAlone()).isFalse();
-  }
-
-  @Test
   void aConfiguredSessionHoldsAsItIs() {
     BrokerSessionLengths lengths = lengths(true);
     beat(lengths, 10, 1_700);
@@ -88,7 +68,6 @@ final class BrokerSessionLengthsTest {
   void aKafkaBrokerKeepsKafkasSessionDespiteRegularHeartbeats() {
     beat(
         new BrokerSessionLengths(
-            CONTROLLER,
             clock,
             new SessionLength(SESSION, false),
             _ -> true,

@@ -18,7 +18,6 @@ final class SessionLengthTest {
           # fixed, reason,        heartbeats, gap, link, length, inherited of 5 s
           true,  ,                0,     0,   -1, 1800, 1620
           true,  PLAIN_WRITES,    9,  3000,    5, 1800,    0
-          false, ONLY_BROKER,     9,   500,    5, 9000, 1620
           false, KAFKA_BROKER,    0,     0,    5, 9000,    0
           false, PLAIN_WRITES,    0,     0,    5, 9000, 1620
           false, NEEDED_REPLICA,  9,   500,    5, 9000, 1620

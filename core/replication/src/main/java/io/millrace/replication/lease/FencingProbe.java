@@ -6,15 +6,18 @@ import io.millrace.peer.PeerRequest;
 import io.millrace.peer.ResponseHandler;
 import io.millrace.replication.fetcher.FetcherHost;
 import io.millrace.runtime.EventLoop;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
-/// Asks another broker whether its metadata still lists this one, and if not, for the [Successors].
-/// Time is counted in ticks, so a pause of this process does not count as the peer's silence.
+/// Asks another broker whether its metadata still lists this one, and if not, for all leaders. Time
+/// is counted in ticks, so a pause of this process does not count as the peer's silence.
 final class FencingProbe {
 
   enum Result {
@@ -33,14 +36,18 @@ final class FencingProbe {
   private static final int SUCCESSOR_TICKS = 2_000 / LeaderLease.TICK_MS;
 
   private final int brokerId;
-  private final Consumer<Successors> onSuccessors;
+  private final Consumer<Map<TopicPartition, Integer>> onSuccessors;
   private final @Nullable PeerConnection connection;
   private Result result = Result.PENDING;
   private int ticksSinceResult;
   private int ticksUntilSuccessors;
   private boolean inFlight;
 
-  FencingProbe(FetcherHost host, EventLoop loop, int peer, Consumer<Successors> onSuccessors) {
+  FencingProbe(
+      FetcherHost host,
+      EventLoop loop,
+      int peer,
+      Consumer<Map<TopicPartition, Integer>> onSuccessors) {
     this.onSuccessors = onSuccessors;
     this.brokerId = host.brokerId();
     this.connection = host.connectionTo(peer, loop, "fencing-probe-", 1);
@@ -73,8 +80,26 @@ final class FencingProbe {
     var metadata = (MetadataResponseData) response;
     onResult(metadata.brokers().find(brokerId) != null ? Result.LISTED : Result.FENCED);
     if (!metadata.topics().isEmpty()) {
-      onSuccessors.accept(Successors.of(brokerId, metadata));
+      onSuccessors.accept(successorEpochs(metadata));
     }
+  }
+
+  /// The leader epochs of this broker's partitions that have another leader. Being fenced proves
+  /// less: a broker leads again, with its whole log, where nobody could take over.
+  private Map<TopicPartition, Integer> successorEpochs(MetadataResponseData metadata) {
+    Map<TopicPartition, Integer> epochs = new HashMap<>();
+    for (var topic : metadata.topics()) {
+      for (var partition : topic.partitions()) {
+        if (partition.leaderId() >= 0
+            && partition.leaderId() != brokerId
+            && partition.replicaNodes().contains(brokerId)) {
+          epochs.put(
+              new TopicPartition(topic.name(), partition.partitionIndex()),
+              partition.leaderEpoch());
+        }
+      }
+    }
+    return epochs;
   }
 
   private void onFailure(PeerFailure failure) {

@@ -1,7 +1,6 @@
 package io.millrace.replication.lease;
 
 import io.millrace.replication.lease.FencingProbe.Result;
-import io.millrace.replication.region.Isolation.State;
 import java.util.List;
 
 /// A broker's view of itself, as a pure function of [Facts]. The first row that applies counts.
@@ -31,11 +30,32 @@ record LeaseStatus(State state, List<Integer> down, boolean quorumDown) {
   /// Longer than any default session, so a working quorum would have fenced this broker.
   static final long QUORUM_DOWN_MS = 10_000;
 
+  private static final long SHORT_INTERVAL_MS = 1_000;
+
+  /// Longer than librdkafka's `reconnect.backoff.max.ms`.
+  private static final long LONG_INTERVAL_MS = 16_000;
+
+  enum State {
+    /// The controller cannot have replaced this broker.
+    SAFE,
+    /// It may have, or the quorum is slow or down.
+    IN_DOUBT,
+    /// Either this broker is cut off, or the others have all failed.
+    ISOLATED,
+    FENCED;
+
+    /// Such a broker cannot name the new leaders, and a disconnect makes its clients ask another.
+    /// It still serves those that reconnect, because there may be no other.
+    boolean disconnects() {
+      return this == ISOLATED || this == FENCED;
+    }
+  }
+
   /// @param remote whether it is in another region
   record Peer(int id, boolean remote, Result result) {}
 
   /// @param lostForMs 0 while the lease is held
-  /// @param firewall see [FirewallCheck]
+  /// @param firewall whether a peer refuses connections, and has not closed an idle one
   record Facts(long lostForMs, boolean metadataStale, List<Peer> peers, boolean firewall) {}
 
   static LeaseStatus of(Facts facts) {
@@ -66,6 +86,16 @@ record LeaseStatus(State state, List<Integer> down, boolean quorumDown) {
 
   static List<Integer> idsWith(Result result, List<Peer> peers) {
     return peers.stream().filter(it -> it.result == result).map(Peer::id).toList();
+  }
+
+  /// After the first seconds, a broker that may still lead doubles the interval, as clients double
+  /// their reconnect backoff. Otherwise they would stay away long after the others have returned.
+  long disconnectIntervalMs(long inStateMs) {
+    return state == State.FENCED || inStateMs < 4 * SHORT_INTERVAL_MS
+        ? SHORT_INTERVAL_MS
+        : Math.min(
+            Long.highestOneBit(inStateMs / SHORT_INTERVAL_MS) * SHORT_INTERVAL_MS,
+            LONG_INTERVAL_MS);
   }
 
   /// Whether an in-sync follower may be the leader by now, if the lease is lost.

@@ -29,7 +29,6 @@ public final class RegionLinks {
   private final EventLoop loop;
   private final Runnable onUnreachable;
 
-  private final Isolation isolation = new Isolation();
   private final RegionRoutes routes;
   private final Map<Integer, RegionLink> links = new ConcurrentSkipListMap<>();
 
@@ -63,10 +62,6 @@ public final class RegionLinks {
       active = true;
       loop.execute(this::tick);
     }
-  }
-
-  public Isolation isolation() {
-    return isolation;
   }
 
   public RegionRoutes routes() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.replication.lease.FencingProbe.Result;
 import io.millrace.replication.lease.LeaseStatus.Facts;
 import io.millrace.replication.lease.LeaseStatus.Peer;
-import io.millrace.replication.region.Isolation.State;
+import io.millrace.replication.lease.LeaseStatus.State;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -71,7 +71,7 @@ record BalancePlan(
     }
     if (pending.isEmpty() && !degraded) {
       for (Partition partition : cluster.partitions()) {
-        if (leaders.elects(partition.id().topic(), partition.state())
+        if (leaders.elects(partition.state())
             && !layout.pinned().contains(partition.id())
             && slots.tryAcquire(partition, partition.target())) {
           next.elections.add(partition.id());

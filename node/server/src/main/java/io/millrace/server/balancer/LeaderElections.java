@@ -14,7 +14,6 @@ import io.millrace.runtime.PeriodicTask;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicPartition;
@@ -46,7 +45,6 @@ public final class LeaderElections implements ImageListener {
   private final PeriodicTask regionChecks =
       new PeriodicTask(REGION_INTERVAL_MS, this::checkRegions);
   private MetadataImage image = MetadataImage.EMPTY;
-  private Set<TopicPartition> pending = Set.of();
   private boolean usesRegions;
   private boolean active;
   private volatile boolean stopped;
@@ -71,7 +69,6 @@ public final class LeaderElections implements ImageListener {
   @Override
   public void onLeaderChange(int leaderId, int epoch) {
     active = leaderId == nodeId;
-    pending = Set.of();
     periodicChecks.stop();
     if (active && !stopped) {
       periodicChecks.start(loop);
@@ -115,8 +112,7 @@ public final class LeaderElections implements ImageListener {
     if (!active || stopped) {
       return;
     }
-    LeaderPlanner.RegionPlan plan = planner(image).byRegion(pending);
-    pending = plan.pending();
+    LeaderPlanner.RegionPlan plan = planner(image).byRegion();
     if (!plan.reorders().isEmpty()) {
       Map<TopicPartition, List<Integer>> targets = new LinkedHashMap<>();
       plan.reorders().entrySet().stream()
@@ -129,7 +125,7 @@ public final class LeaderElections implements ImageListener {
       LOG.info("Moving the leaders of {} partitions to their preferred regions", elections.size());
       requests.elect(elections);
     }
-    if (!pending.isEmpty()) {
+    if (!plan.pending().isEmpty()) {
       scheduleRegionCheck();
     }
   }

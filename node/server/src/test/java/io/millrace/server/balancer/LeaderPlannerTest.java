@@ -24,7 +24,7 @@ class LeaderPlannerTest {
     PartitionRecord partition = cluster.partition(1, 2).setLeader(2);
     partition.setIsr(obstacle == Obstacle.OUT_OF_SYNC ? List.of(2) : List.of(1, 2));
     cluster.brokers.get(1).setInControlledShutdown(obstacle == Obstacle.INACTIVE);
-    cluster.configure("preferred.leader.region", obstacle == Obstacle.OTHER_REGION ? "us" : "eu");
+    cluster.configure("preferred.leader.region", "eu");
     var planner =
         new LeaderPlanner(
             cluster.image(),
@@ -34,12 +34,10 @@ class LeaderPlannerTest {
             (_, _) -> obstacle == Obstacle.IMPAIRED);
     var expected = obstacle == null ? List.of(orders(0)) : List.of();
 
-    assertThat(
-            planner.obstacle(
-                "orders", planner.image().topics().getPartition(partition.topicId(), 0)))
+    assertThat(planner.obstacle(planner.image().topics().getPartition(partition.topicId(), 0)))
         .isEqualTo(obstacle);
     assertThat(planner.periodic()).isEqualTo(expected);
-    assertThat(planner.byRegion(Set.of(orders(0))).elections()).isEqualTo(expected);
+    assertThat(planner.byRegion().elections()).isEqualTo(expected);
     assertThat(planner.grants(new TopicIdPartition(partition.topicId(), 0)))
         .isEqualTo(obstacle == null);
   }

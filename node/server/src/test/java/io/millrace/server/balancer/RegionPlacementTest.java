@@ -112,10 +112,8 @@ class RegionPlacementTest {
             true,
             Set.of(),
             (_, _) -> false);
-    var first = planner.byRegion(Set.of());
-    var plan = planner.byRegion(first.pending());
+    var plan = planner.byRegion();
 
-    assertThat(first.elections()).isEmpty();
     assertThat(plan.reorders()).isEqualTo(Map.of(new TopicPartition("orders", 0), List.of(0, 4)));
     assertThat(plan.elections()).containsExactly(new TopicPartition("orders", 1));
   }

@@ -87,7 +87,7 @@ final class ControlMutants {
         SceneMutants.of(
             "a leader takes a firewall for stopped followers",
             "LeaderLeaseScenes.aFirewallThatRejectsConnectionsIsNotTakenForACrash",
-            in("replication.lease.FirewallCheck", "explains").returns(false)),
+            in("replication.lease.LeaderLease", "seesFirewall").returns(false)),
         SceneMutants.of(
             "a cut-off leader keeps its lease",
             "LeaderLeaseScenes.anIsolatedLeaderStopsAcknowledging",
@@ -115,11 +115,28 @@ final class ControlMutants {
         SceneMutants.of(
             "a fenced leader ignores its successor",
             "LeaderLeaseScenes.aLeaderThatLearnsOfItsSuccessorFromAPeerSendsItsProducerThere",
-            in("replication.lease.Successors", "hasReplaced").returns(false)),
+            in("replication.lease.LeaderLease", "isReplaced").returns(false)),
         SceneMutants.of(
             "an isolated broker keeps disconnecting every second",
             "IsolationScenes.theLastBrokerKeepsServingWhenTheOthersFreeze",
-            in("replication.region.Isolation", "intervalTicks").returns(4L)),
+            in("replication.lease.LeaseStatus", "disconnectIntervalMs").returns(1_000L)),
+        SceneMutants.of(
+            "a broker trusts the peers that are cut off with its region",
+            "RegionScenes.writesResumeWhenARegionWithTwoBrokersIsCutOff",
+            in("replication.lease.LeaseStatus", "of").takes("anyMatch", false),
+            in("replication.lease.LeaseStatus", "of").misreads("remote", false)),
+        SceneMutants.of(
+            "a cluster that stops waits for a successor",
+            "FencingScenes.aClusterThatStopsAsAWholeReturnsWithinASecond",
+            in("metadata.evidence.ClusterStop", "hasReachedTheOthers").returns(false)),
+        SceneMutants.of(
+            "a Kafka broker has the short session",
+            "FencingScenes.aKafkaBrokerStaysListedThroughAPause",
+            in("metadata.config.Capability", "lacksAll").returns(false)),
+        SceneMutants.of(
+            "each refusal fences a live broker",
+            "FencingScenes.aBrokerThatRefusesTheControllerIsFencedOnce",
+            in("metadata.evidence.BrokerEvidence", "onRefused").takes("equals", false)),
         SceneMutants.of(
             "a fetcher falls back to a dropped connection",
             "DroppedPacketScenes.droppedBrokerConnectionsStopWritesForOneTimeout",
@@ -145,6 +162,10 @@ final class ControlMutants {
                 "nodes=1 durability=page-cache seconds=6 " + Mutant.PLAIN + " faults=none",
                 in("metadata.broker.ProducerIds", "next").doesNotStore("nextId"))
             .caught(1, Mutant.REPEATED),
+        SceneMutants.of(
+            "a late metadata fetch response is discarded",
+            "SlowLinkScenes.aJumpOfTheRoundTripCausesNoElection",
+            in("peer.Patience", "fetchNanos").returns(0L)),
         SceneMutants.of(
             "time-outs do not follow the links",
             "SlowLinkScenes.theControllersElectALeaderAfterEachCrash",

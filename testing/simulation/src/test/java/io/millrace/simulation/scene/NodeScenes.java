@@ -4,6 +4,7 @@ import static io.millrace.simulation.scene.Stage.check;
 
 import io.millrace.metadata.broker.BrokerIdentity;
 import io.millrace.metadata.broker.BrokerLifecycle;
+import io.millrace.metadata.broker.Lease;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
@@ -61,6 +62,7 @@ public final class NodeScenes {
                 -1,
                 false),
             500,
+            new Lease(Long.MAX_VALUE),
             () -> false);
     MetadataDelta delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
     MetadataProvenance provenance = new MetadataProvenance(EPOCH, 1, 0, true);

@@ -12,6 +12,7 @@ import io.millrace.admin.health.VoterRacks;
 import io.millrace.simulation.SteadyCluster;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.producer.SteadyClient;
+import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.virtual.Link;
 import java.util.List;
 import java.util.Map;
@@ -114,6 +115,28 @@ public final class RegionScenes {
     RegionScenes scene = new RegionScenes(1);
     scene.cutWithoutFencing();
     check(scene.stage.cluster.fewestInSync() == 3, "an ISR has shrunk");
+  }
+
+  /// The two brokers of the region still list each other.
+  public static void writesResumeWhenARegionWithTwoBrokersIsCutOff() {
+    var stage = new SteadyCluster(4, "nodes=6 regions=3", Map.of()).start();
+    stage.serve(6, REQUEST_TIMEOUT_MS);
+    stage.clients.forEach(client -> client.timeoutMs(REQUEST_TIMEOUT_MS));
+    stage.world.runFor(6 * SECOND);
+    stage.clients.forEach(SteadyClient::forgetGaps);
+
+    cutOff(stage, List.of(3, 6));
+    stage.world.runFor(10 * SECOND);
+
+    check(stage.longestGapMs() < 5_000, "no write for " + stage.longestGapMs() + " ms");
+  }
+
+  private static void cutOff(SteadyCluster stage, List<Integer> region) {
+    for (SimulatedNode node : stage.cluster.nodes()) {
+      if (!region.contains(node.id())) {
+        region.forEach(id -> stage.world.network().cut(stage.cluster.host(id), node.name()));
+      }
+    }
   }
 
   public static void healthLocatesADedicatedController() {

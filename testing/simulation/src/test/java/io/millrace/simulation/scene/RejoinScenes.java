@@ -9,6 +9,7 @@ import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.virtual.VirtualNode;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -260,12 +261,11 @@ public final class RejoinScenes {
     VirtualNode clients = stage.world.node(SimulatedCluster.CLIENTS);
     var refused = new AtomicBoolean();
     var loop = clients.loops().getFirst();
-    var watch =
-        new ProcessWatch(
-            clients, loop, node.name(), SimulatedCluster.BROKER_PORT, _ -> refused.set(true));
-    loop.execute(watch::start);
+    var watch = new ProcessWatch(clients, loop, (_, _) -> refused.set(true));
+    var target = new ProcessWatch.Target(node.id(), 0, node.name(), SimulatedCluster.BROKER_PORT);
+    loop.execute(() -> watch.watchOnly(List.of(target)));
     run(1);
-    loop.execute(watch::stop);
+    loop.execute(watch::close);
     return refused.get();
   }
 

@@ -64,10 +64,16 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
 
   /// Registers broker 9 with only Kafka's features.
   Errors registerKafkaBroker() {
+    var request = kafkaBroker(site.cluster.clusterId());
+    return Errors.forCode(((BrokerRegistrationResponseData) sendToController(request)).errorCode());
+  }
+
+  /// The registration of broker 9, which has no capabilities.
+  static BrokerRegistrationRequestData kafkaBroker(String clusterId) {
     var request =
         new BrokerRegistrationRequestData()
             .setBrokerId(9)
-            .setClusterId(site.cluster.clusterId())
+            .setClusterId(clusterId)
             .setIncarnationId(new Uuid(9, 9))
             .setLogDirs(List.of(new Uuid(9, 9)));
     request
@@ -86,7 +92,7 @@ record SiteAdmin(LinkedClusters clusters, Site site) {
                         .setName(name)
                         .setMinSupportedVersion(range.min())
                         .setMaxSupportedVersion(range.max())));
-    return Errors.forCode(((BrokerRegistrationResponseData) sendToController(request)).errorCode());
+    return request;
   }
 
   /// Registers controller 9 without capabilities, and returns the message of the attempt to make it

@@ -41,6 +41,10 @@ public final class ClusterTopics {
     return partitions.table();
   }
 
+  boolean isIsolated() {
+    return partitions.lease().isIsolated();
+  }
+
   RegionLinks regionLinks() {
     return partitions.regionLinks();
   }

@@ -275,7 +275,7 @@ final class PendingProduce extends Answer {
   /// @param delayed whether the request's own turn is over
   private void respond(boolean delayed) {
     RequestChannel connection = owner().connection();
-    if (takeOutcomes() && owner().topics().regionLinks().isolation().isIsolated()) {
+    if (takeOutcomes() && owner().topics().isIsolated()) {
       // Otherwise the producer would ask this broker for the new leader.
       connection.wake(this);
       connection.onIsolatedWrite();
