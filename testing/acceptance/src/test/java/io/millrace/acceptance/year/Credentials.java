@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /// Leaked, renewed and replaced credentials. Each later audit tries the withdrawn ones again.
 final class Credentials {
@@ -49,7 +51,7 @@ final class Credentials {
     try (var consumer = clients.consumer()) {
       Wait.until("the credentials work", () -> !isRefused(consumer));
       withdrawal.run();
-      Wait.until("the open connection is closed", () -> isRefused(consumer));
+      Wait.until("the open connection is closed", () -> isCutOff(consumer));
     }
     site.withdrawn.add(clients);
   }
@@ -116,6 +118,16 @@ final class Credentials {
               return isRefused(consumer);
             }
           });
+    }
+  }
+
+  /// A resumed TLS session is closed after its handshake, which the client takes for an outage.
+  private static boolean isCutOff(Consumer<?, ?> consumer) {
+    try {
+      consumer.listTopics(Duration.ofSeconds(5));
+      return false;
+    } catch (AuthenticationException | TimeoutException _) {
+      return true;
     }
   }
 
