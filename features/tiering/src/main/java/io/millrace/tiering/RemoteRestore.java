@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
@@ -36,21 +37,51 @@ record RemoteRestore(
     TierHost host, Catalog catalog, TopicIdPartition target, Completion<Done> then) {
 
   void begin(TopicIdPartition source, Chain.Extent log) {
-    boolean isDeleted = catalog.image().topics().getTopic(source.topicId()) == null;
-    catalog.confirm(source, step(_ -> restore(source, log, isDeleted)));
+    findChain(host, catalog, source, log, step(chain -> restore(source, log, chain)));
   }
 
-  /// @param mayRecover whether no leader adds the segments that the catalog has lost
-  private void restore(TopicIdPartition source, Chain.Extent log, boolean mayRecover) {
-    Chain chain =
-        catalog.segmentsOf(source) instanceof PartitionSegments known
-            ? Chain.of(known.all(), log)
-            : null;
-    if (chain != null && chain.missing() > 0 && mayRecover) {
-      new CatalogRecovery(
-              host, catalog, source, -1, deletedLog(log), step(_ -> restore(source, log, false)))
-          .begin();
-    } else if (chain == null || chain.missing() > 0) {
+  /// The segments of a log in the trash. A deleted topic has no leader to add those that the
+  /// catalog has lost.
+  static void findChain(
+      TierHost host,
+      Catalog catalog,
+      TopicIdPartition source,
+      Chain.Extent log,
+      Completion<Chain> then) {
+    boolean isDeleted = catalog.image().topics().getTopic(source.topicId()) == null;
+    Supplier<Chain> chain =
+        () ->
+            Chain.of(
+                catalog.segmentsOf(source) instanceof PartitionSegments known
+                    ? known.all()
+                    : List.of(),
+                log);
+    Runnable end = () -> then.onDone(chain.get());
+    catalog.confirm(
+        source,
+        host.control()
+            .then(
+                _ -> {
+                  if (isDeleted
+                      && catalog.segmentsOf(source) != null
+                      && chain.get().missing() > 0) {
+                    new CatalogRecovery(
+                            host,
+                            catalog,
+                            source,
+                            -1,
+                            deletedLog(log),
+                            host.control().then(_ -> end.run(), then::onFailed))
+                        .begin();
+                  } else {
+                    end.run();
+                  }
+                },
+                then::onFailed));
+  }
+
+  private void restore(TopicIdPartition source, Chain.Extent log, Chain chain) {
+    if (chain.missing() > 0) {
       then.onFailed(
           new IOException("remote segments of " + source.topicPartition() + " are missing"));
     } else if (source.equals(target)) {

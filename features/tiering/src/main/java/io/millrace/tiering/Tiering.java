@@ -250,11 +250,23 @@ public final class Tiering implements RemoteTrash {
             catalog,
             target,
             Completion.of(_ -> result.complete(null), result::completeExceptionally));
-    host.control()
-        .execute(() ->
-            restore.begin(
-                source, new Chain.Extent(log.start(), localStart, log.end(), log.leaderEpochs())));
+    host.control().execute(() -> restore.begin(source, extent(log, localStart)));
     return result;
+  }
+
+  @Override
+  public CompletableFuture<Long> firstAvailable(
+      TopicIdPartition source, LogExtent log, long localStart) {
+    CompletableFuture<Chain> found = new CompletableFuture<>();
+    Completion<Chain> then = Completion.of(found::complete, found::completeExceptionally);
+    host.control()
+        .execute(
+            () -> RemoteRestore.findChain(host, catalog, source, extent(log, localStart), then));
+    return found.thenApply(chain -> chain.contiguousStart(localStart));
+  }
+
+  private static Chain.Extent extent(LogExtent log, long localStart) {
+    return new Chain.Extent(log.start(), localStart, log.end(), log.leaderEpochs());
   }
 
   @Override

@@ -28,7 +28,7 @@ public record LogExtent(
         .withEpochs(later);
   }
 
-  LogExtent withRange(long newStart, long newCommitted) {
+  public LogExtent withRange(long newStart, long newCommitted) {
     return new LogExtent(newStart, newCommitted, end, recoveryPoint, epochs);
   }
 

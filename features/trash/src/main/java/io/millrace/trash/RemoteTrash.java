@@ -21,6 +21,9 @@ public interface RemoteTrash {
   /// An operator has restored or purged the item of a [TrashImport].
   void onResolved(TopicIdPartition partition, Uuid source);
 
+  /// The offset from which the store lacks no record of `source` below `localStart`.
+  CompletableFuture<Long> firstAvailable(TopicIdPartition source, LogExtent log, long localStart);
+
   /// Makes the records of `source` below `localStart` available to `target`, which does not exist
   /// yet. Fails if any are missing.
   CompletableFuture<Void> restore(

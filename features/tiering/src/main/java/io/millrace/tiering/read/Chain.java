@@ -128,6 +128,15 @@ public record Chain(List<Link> links, boolean gapsAreLost, long bytes, long miss
             .orElse(end));
   }
 
+  /// The lowest offset from which the links have all offsets below `end`.
+  public long contiguousStart(long end) {
+    long start = end;
+    for (Link link : links.reversed()) {
+      start = link.to >= start ? Math.min(start, link.from) : start;
+    }
+    return start;
+  }
+
   /// The first offset behind it; 0 where it is empty.
   public long endOffset() {
     return links.isEmpty() ? 0 : links.getLast().to;

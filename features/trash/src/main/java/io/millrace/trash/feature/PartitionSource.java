@@ -14,6 +14,10 @@ import java.util.Set;
 /// @param complete whether they are known to have all records of the entry
 record PartitionSource(int index, List<LogCopy> copies, long start, long end, boolean complete) {
 
+  PartitionSource startingAt(long offset) {
+    return new PartitionSource(index, copies, offset, end, complete && offset == start);
+  }
+
   /// All in-sync replicas have every acknowledged record, so their common prefix is restored. Their
   /// own high watermarks may lag behind it.
   ///

@@ -12,6 +12,7 @@ import io.millrace.network.request.ErrorResponses;
 import io.millrace.spi.BrokerContext;
 import io.millrace.spi.management.ChangeHandler;
 import io.millrace.spi.management.OperationContext;
+import io.millrace.trash.RemoteTrash;
 import io.millrace.trash.Trash;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -108,20 +109,25 @@ record RestoreHandler(
       String target,
       Map<String, String> settings,
       Set<Integer> unusable) {
-    TopicRestore restore =
+    TopicRestore local =
         TopicRestore.decide(survey, found, target, broker.quorum().image(), unusable);
     LogConfig config = LogConfig.of(broker.settings().get().topicDefaults()).with(settings);
     // A conflict is reported while its entry exists, and its remedy needs only the latest values.
     boolean keepsSuperseded = found.copies().stream().noneMatch(it -> it.cause().isConflict());
     long nowMs = broker.world().clock().wallMs();
-    return CleanupForecast.of(
-            restore.partitions(),
-            Trash.of(broker.partitions().directories()).remote(),
-            broker.dutyLoop())
-        .thenApply(forecast ->
-            restore.withCleanup(
-                forecast.review(
-                    config, keepsSuperseded, target, nowMs, nowMs + survey.retentionMs())));
+    RemoteTrash store = Trash.of(broker.partitions().directories()).remote();
+    return MissingRemoteRecords.find(local.partitions(), store, broker.dutyLoop())
+        .thenApply(local::withoutMissingRecords)
+        .thenCompose(restore ->
+            CleanupForecast.of(restore.partitions(), store, broker.dutyLoop())
+                .thenApply(forecast ->
+                    restore.withCleanup(
+                        forecast.review(
+                            config,
+                            keepsSuperseded,
+                            target,
+                            nowMs,
+                            nowMs + survey.retentionMs()))));
   }
 
   private RestorePlan describe(

@@ -225,7 +225,7 @@ final class RestoreRun {
               store.restore(
                   new TopicIdPartition(Uuid.fromString(copy.topicId()), copy.partition()),
                   new TopicIdPartition(topicId, partition.index(), restore.target()),
-                  copy.extent(),
+                  copy.extent().withRange(partition.start(), copy.extent().committed()),
                   localStart));
     }
     return all.exceptionallyCompose(failure ->

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -130,6 +131,34 @@ record TopicRestore(
                 .distinct()
                 .count()
             < found.copies().size();
+  }
+
+  /// @param starts by partition, the offset after its last missing remote record
+  TopicRestore withoutMissingRecords(SortedMap<Integer, Long> starts) {
+    if (starts.isEmpty()) {
+      return this;
+    }
+    Risk loss =
+        Risk.of(
+            Risk.Kind.LOSES_RECORDS,
+            source.entry().resource(),
+            "Remote segments are missing in %s. Partition %d is restored only from offset %d. The entry stays."
+                .formatted(
+                    Counts.of(starts.size(), "partition"),
+                    starts.firstKey(),
+                    starts.firstEntry().getValue()));
+    return new TopicRestore(
+        source,
+        target,
+        false,
+        lastEpoch,
+        partitions.stream()
+            .map(it -> it.startingAt(starts.getOrDefault(it.index(), it.start())))
+            .toList(),
+        offsets,
+        commits,
+        true,
+        review.and(Review.of(loss.requiringConsent())));
   }
 
   /// A topic whose cleanup removes records must not share its objects with the entry.
