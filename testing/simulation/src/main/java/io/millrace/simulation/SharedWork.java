@@ -13,10 +13,12 @@ import io.millrace.simulation.audit.tier.LatestManifestStays;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.bucket.StoreWeather;
 import io.millrace.simulation.bucket.VirtualObjectStore;
+import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.SignIn;
 import io.millrace.simulation.client.application.Application;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.fault.AbandonedSessions;
 import io.millrace.simulation.fault.StoredLogs;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
@@ -29,6 +31,7 @@ import io.millrace.simulation.operator.ClusterAccess;
 import io.millrace.simulation.operator.ClusterReader;
 import io.millrace.simulation.operator.HangingTransactionAbort;
 import io.millrace.simulation.operator.LinkMonitor;
+import io.millrace.simulation.operator.OffsetsReturn;
 import io.millrace.simulation.operator.Operator;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
@@ -47,10 +50,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -65,6 +70,8 @@ import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 /// operator, and the [Model].
 final class SharedWork {
   private static final long CONVERGENCE_NANOS = 128 * SECOND;
+  private static final Pattern REMOTE_SEGMENT =
+      Pattern.compile("(?:.*/)?segments/([^/]+)/[^/]+/(\\d+)/.*\\.log");
 
   private final Program program;
   private final LinkedClusters clusters;
@@ -76,6 +83,10 @@ final class SharedWork {
   private final Map<String, Bucket> buckets = new TreeMap<>();
   private final StoreWeather storeFaults;
   private final Map<String, ClusterView> views = new LinkedHashMap<>();
+
+  /// The deleted topics that the audit restores under their own names.
+  private final Set<String> undeleted = new TreeSet<>();
+
   final Map<String, Integer> wanFaults = new TreeMap<>();
 
   SharedWork(LinkedClusters clusters, Model model) {
@@ -126,6 +137,13 @@ final class SharedWork {
 
   private void onObjectLost(String name, String key) {
     SimulatedCluster cluster = clusters.site(name).cluster;
+    Matcher segment = REMOTE_SEGMENT.matcher(key);
+    if (segment.matches() && bucket(name).below(key).isEmpty()) {
+      var partition =
+          new TopicPartition(
+              Topology.sharedName(segment.group(1)), Integer.parseInt(segment.group(2)));
+      cluster.faultLog().onRemoteDeletion(partition, world.nanos());
+    }
     if (cluster.nodes().stream().allMatch(node -> node.rollbacks() == 0)
         && cluster.image() instanceof MetadataImage image) {
       LatestManifestStays.check(bucket(name), key, image);
@@ -152,6 +170,10 @@ final class SharedWork {
     }
     if (program.smallFetches()) {
       settings.put("fetch.max.bytes", "1024");
+    }
+    if (program.has("abandoned-sessions")) {
+      settings.put(
+          "max.incremental.fetch.session.cache.slots", Integer.toString(AbandonedSessions.SLOTS));
     }
     if (Operator.authenticates(program)) {
       settings.put(SignIn.TOKEN_SECRET, cluster);
@@ -350,8 +372,31 @@ final class SharedWork {
             MissingKeysReturn::checkCleared);
       }
     }
+    if (program.topology() == Topology.SINGLE) {
+      prepareUndo();
+    }
     if (!model.trash.isEmpty()) {
       eventually(() -> readTrash(_ -> true), model.trash::check);
+    }
+  }
+
+  /// Stops the clients, and undoes the oldest change of a group's offsets. In every other seed,
+  /// deleted topics are to return under their own names. Links would copy both.
+  private void prepareUndo() {
+    applications.forEach(Application::kill);
+    if (program.seed() % 2 == 0) {
+      program.topicNames().stream()
+          .filter(it -> !Requests.present(views.get(Topology.ORIGIN)).listedTopics().contains(it))
+          .forEach(undeleted::add);
+    }
+    if (program.steps().stream().anyMatch(it -> it.options().has("group"))) {
+      var groups = new OffsetsReturn(Requests.present(access.get(Topology.ORIGIN)));
+      eventually(
+          groups::entries,
+          entries ->
+              entries.reversed().stream()
+                  .limit(1)
+                  .forEach(entry -> groups.check(entry, groups.restore(entry))));
     }
   }
 
@@ -359,11 +404,13 @@ final class SharedWork {
   private List<List<ClusterView.Contents>> readTrash(Predicate<TrashEntry> wanted) {
     access.forEach((name, site) ->
         new ClusterReader(program, site, 0)
-            .restoreTrash(wanted, entry -> model.trash.explainsFailure(name, entry.name())));
+            .restoreTrash(
+                wanted, undeleted, entry -> model.trash.explainsFailure(name, entry.name())));
     return IntStream.range(0, program.scenario().replicas())
         .mapToObj(replica ->
             access.values().stream()
-                .flatMap(site -> new ClusterReader(program, site, replica).readRestored().stream())
+                .flatMap(site ->
+                    new ClusterReader(program, site, replica).readRestored(undeleted).stream())
                 .toList())
         .toList();
   }
@@ -391,7 +438,7 @@ final class SharedWork {
       ClusterAccess site = entry.getValue();
       ClusterView view =
           new ClusterReader(program, site, replica)
-              .read(model.operator.mayLackRemoteSegments(entry.getKey()));
+              .read(partition -> model.operator.mayLackRemoteSegments(entry.getKey(), partition));
       views.put(view.name(), view);
       reportUnlistedLogs(clusters.site(view.name()));
       model.checkSafety(view);

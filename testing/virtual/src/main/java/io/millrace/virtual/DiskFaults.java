@@ -33,6 +33,7 @@ public final class DiskFaults {
   private Predicate<Path> losing = _ -> false;
   private final Map<Path, Long> volumes = new TreeMap<>();
   private long capacityBytes = DEFAULT_CAPACITY_BYTES;
+  private long maxFreeBytes = Long.MAX_VALUE;
   private long openFileLimit = Long.MAX_VALUE;
   private long dirtyLimit = Long.MAX_VALUE;
   private long bytesPerSecond = Long.MAX_VALUE;
@@ -94,6 +95,20 @@ public final class DiskFaults {
   public DiskFaults capacity(long bytes) {
     capacityBytes = bytes;
     return this;
+  }
+
+  /// Other programs leave at most so much of the volume free. Writes are not refused.
+  public DiskFaults leaveFree(long bytes) {
+    maxFreeBytes = bytes;
+    return this;
+  }
+
+  public boolean isNearlyFull() {
+    return maxFreeBytes != Long.MAX_VALUE;
+  }
+
+  long maxFreeBytes() {
+    return maxFreeBytes;
   }
 
   /// A directory reports the size and the free space of a volume of its own. Writes are not
@@ -205,6 +220,7 @@ public final class DiskFaults {
     losing = _ -> false;
     flipRate = 0;
     capacityBytes = DEFAULT_CAPACITY_BYTES;
+    maxFreeBytes = Long.MAX_VALUE;
     openFileLimit = Long.MAX_VALUE;
     dirtyLimit = Long.MAX_VALUE;
     bytesPerSecond = Long.MAX_VALUE;

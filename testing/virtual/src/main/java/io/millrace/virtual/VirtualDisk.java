@@ -493,7 +493,9 @@ public final class VirtualDisk implements Disk {
       return Math.max(
           0, capacity - filesBelow(path).stream().mapToLong(it -> peek(it).length).sum());
     }
-    return faults.isFull(path) ? 0 : Math.max(0, faults.capacityBytes() - io.usedBytes());
+    return faults.isFull(path)
+        ? 0
+        : Math.clamp(faults.capacityBytes() - io.usedBytes(), 0, faults.maxFreeBytes());
   }
 
   @Override

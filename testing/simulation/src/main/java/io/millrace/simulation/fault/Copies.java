@@ -85,6 +85,10 @@ final class Copies {
     return filter(batch -> !other.batches.contains(batch));
   }
 
+  boolean contains(Batch batch) {
+    return batches.contains(batch);
+  }
+
   boolean isEmpty() {
     return batches.isEmpty();
   }

@@ -73,7 +73,7 @@ public final class DamageObserver implements DiskObserver {
   public void onChange(VirtualDisk disk, String operation, List<Path> paths) {
     if (operation.equals("rename")
         && paths.getLast().toString().endsWith("-delete")
-        && disk.usableBytes(paths.getFirst()) == 0) {
+        && (disk.faults().isNearlyFull() || disk.usableBytes(paths.getFirst()) == 0)) {
       onFailure(disk, paths.getFirst());
     }
   }

@@ -84,6 +84,14 @@ final class DiskTroubles {
     damage(node, fault, disk -> disk.capacity(0));
   }
 
+  /// Leaves half of the default `log.dir.min.free.bytes`, so that producers are refused, or less
+  /// than twice as much, so that other replicas take over.
+  void nearlyFill(SimulatedNode node, Fault fault) {
+    DiskFaults disk = node.machine().disk().faults();
+    disk.leaveFree((fault.detail() % 2 == 0 ? 64L : 192L) << 20);
+    world.after(fault.lastsNanos(), () -> disk.leaveFree(Long.MAX_VALUE));
+  }
+
   private void damage(SimulatedNode node, Fault fault, Consumer<DiskFaults> damage) {
     bad.add(node.id());
     mayStop.add(node);

@@ -180,8 +180,7 @@ public final class FaultInjector {
                     && node.hasServedSince(now - STARTING_NANOS)
                     && !hasBadDisk(node)
                     && activeIncident()
-                        .filter(it -> it instanceof PermanentFault || it instanceof LastCopy)
-                        .filter(it -> it.target == node)
+                        .filter(it -> it.target == node && it.impedesTarget(now - SESSION_NANOS))
                         .isEmpty())
         && delays.stream()
             .noneMatch(
@@ -295,6 +294,7 @@ public final class FaultInjector {
       case DISK_ERROR -> disks.fail(node, fault);
       case READ_ERROR -> disks.failReads(node, fault);
       case DISK_FULL -> disks.fill(node, fault);
+      case LOW_SPACE -> disks.nearlyFill(node, fault);
       case DEAD_DIRECTORY -> disks.loseDirectory(node, fault);
       case CLEANUP -> disks.cleanUp(node, fault, scenario.durability() == Durability.FSYNC);
       case CORRUPT_JOURNAL -> disks.corruptJournal(node, fault);
@@ -309,6 +309,7 @@ public final class FaultInjector {
         disturbances.last(node.name(), fault.lastsNanos() + STARVED_NANOS);
       }
       case LOST_CATALOG -> CatalogLoss.inject(cluster, clients, fault);
+      case ABANDONED_SESSIONS -> AbandonedSessions.inject(cluster, clients, fault);
       case CLOCK_JUMP -> node.machine().jumpClock(fault.clockJumpMs());
       case CLOCK_DRIFT -> {
         node.machine().driftClock(fault.clockDriftPpm());
@@ -422,7 +423,7 @@ public final class FaultInjector {
       case INDEX_FLIP -> othersAreWhole() ? null : "another replica may be the only one";
       case UPGRADE -> upgrade == null || upgrade.isOver() ? null : "one is under way";
       case BLACKOUT, CUT_PAIR, LOSS, CLOCK_JUMP, CLOCK_DRIFT, SLOW_DISK -> null;
-      case SLOW_LINK, SILENT_CLIENTS, LOST_CATALOG -> null;
+      case SLOW_LINK, SILENT_CLIENTS, LOST_CATALOG, LOW_SPACE, ABANDONED_SESSIONS -> null;
       case CLEANUP -> node.isReady() && disks.isQuiet() ? null : "it is down, or a disk is failing";
       case CORRUPT_JOURNAL -> othersHaveAll() ? null : "another replica may be the only one";
       case CUT, CUT_ONE_WAY, DELAY, BANDWIDTH, RESET ->

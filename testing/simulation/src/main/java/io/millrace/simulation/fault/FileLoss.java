@@ -1,7 +1,9 @@
 package io.millrace.simulation.fault;
 
 import io.millrace.log.format.SegmentManifest;
+import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.DiskFile;
+import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
@@ -17,13 +19,27 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /// Deletes or shortens one file of a stopped node: a segment in at least half of the cases, and
 /// otherwise a file of any type. A log's first segment is deleted with or without the manifest.
+///
+/// A leader whose uploads are disabled loses its first segment and the manifest. The log then looks
+/// as if that segment were remote.
 final class FileLoss extends NodeDamage {
+  private List<Path> withoutUploads = List.of();
+
   FileLoss(Context context, Fault fault) {
     super(context, fault);
   }
 
   @Override
   void begin() {
+    if (target.assembly() instanceof NodeAssembly node) {
+      withoutUploads =
+          node.hosted().partitions().stream()
+              .filter(Partition::isLeader)
+              .map(it -> it.hosted().log())
+              .filter(it -> cluster.hasSharedTopics() && it.config().tier().copyDisabled())
+              .map(it -> it.dir())
+              .toList();
+    }
     stopAndDamage();
   }
 
@@ -32,7 +48,8 @@ final class FileLoss extends NodeDamage {
     Path path = pickFile(disk);
     if (fault.kind() == FaultKind.MISSING_FILE) {
       log(path + " of " + target.name() + " is deleted");
-      if (isFirstSegment(disk, path) && random.nextBoolean()) {
+      if (isFirstSegment(disk, path)
+          && (withoutUploads.contains(path.getParent()) || random.nextBoolean())) {
         log("its manifest is deleted too");
         DiskChange.delete(path.resolveSibling(SegmentManifest.NAME)).apply(disk);
       }
@@ -59,6 +76,11 @@ final class FileLoss extends NodeDamage {
 
   private Path pickFile(VirtualDisk disk) {
     List<Path> closed = cluster.hasSharedTopics() ? closedUserSegments(disk) : List.of();
+    for (Path file : closed) {
+      if (withoutUploads.contains(file.getParent()) && isFirstSegment(disk, file)) {
+        return file;
+      }
+    }
     if (!closed.isEmpty() && random.nextBoolean()) {
       return pick(closed);
     }

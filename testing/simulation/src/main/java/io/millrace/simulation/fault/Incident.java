@@ -68,6 +68,13 @@ abstract class Incident {
     return false;
   }
 
+  /// Whether the target runs, but cannot keep up.
+  ///
+  /// @param sinceNanos a silence that began later has not ended Kafka's session
+  boolean impedesTarget(long sinceNanos) {
+    return false;
+  }
+
   /// Whether the damage is done, and the operator may now request unclean elections.
   boolean awaitsElection() {
     return false;

@@ -39,6 +39,7 @@ final class LastCopy extends TopicIncident {
 
   private final Procedure steps;
   private final Set<String> acknowledged = new TreeSet<>();
+  private long absentNanos = Long.MAX_VALUE;
   private boolean repaired;
 
   LastCopy(Context context, Fault fault) {
@@ -60,6 +61,7 @@ final class LastCopy extends TopicIncident {
     steps.run(() -> {
       acknowledged.addAll(valuesOn(target));
       log(target.name() + " is " + Words.of(absence.name()));
+      absentNanos = world.nanos();
       keepAway(absence);
     });
     steps.await("the fencing of " + target.name(), () -> !isInSync(target));
@@ -102,6 +104,11 @@ final class LastCopy extends TopicIncident {
     }
     disturbClients(SECOND);
     after(SECOND / 10, () -> keepAway(absence));
+  }
+
+  @Override
+  boolean impedesTarget(long sinceNanos) {
+    return absentNanos <= sinceNanos && !repaired;
   }
 
   /// Even a delay could shrink the ISRs of other partitions to these two brokers.

@@ -4,6 +4,7 @@ import io.millrace.linking.state.FormerlyCompacted;
 import io.millrace.log.PartitionLog;
 import io.millrace.metadata.format.BootstrapFile;
 import io.millrace.replication.partition.Partition;
+import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.cluster.ReplicaStates;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.program.Program;
@@ -11,8 +12,10 @@ import io.millrace.simulation.scenario.Fault;
 import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
 
 /// Stops a node, changes its files and restarts it. In half of the cases the other nodes go down
@@ -23,6 +26,7 @@ import org.apache.kafka.image.MetadataImage;
 /// then replaces its disks.
 abstract class NodeDamage extends Incident {
   private boolean mayRefuse;
+  private Copies undamaged = Copies.on(List.of(), ROOT);
 
   NodeDamage(Context context, Fault fault) {
     super(context, fault);
@@ -66,6 +70,7 @@ abstract class NodeDamage extends Incident {
 
   private void restart() {
     target.beforeNextStart(disk -> {
+      undamaged = Copies.on(target, ROOT);
       Path path = damage(disk);
       target.setDamaged(disk.isDirectory(path) ? path : path.getParent());
       mayRefuse =
@@ -100,7 +105,11 @@ abstract class NodeDamage extends Incident {
     Copies stored = Copies.on(target, ROOT);
     for (Partition partition : Objects.requireNonNull(target.assembly()).hosted().partitions()) {
       PartitionLog log = partition.hosted().log();
-      if (!log.config().compact()
+      if (partition.id().topic().contains(Program.SharedTopic.RESTORED)) {
+        if (!commonBatches(partition).minus(stored).isEmpty()) {
+          return true;
+        }
+      } else if (!log.config().compact()
           && !hasSourceGaps(partition)
           && !stored.covers(
               partition.topicPartition(),
@@ -112,12 +121,25 @@ abstract class NodeDamage extends Incident {
     return false;
   }
 
-  /// A mirror or a restored topic has the holes of its source, even if it has never compacted.
+  /// The local batches that the target had before the damage, and that all other replicas have.
+  /// Each replica of a restored topic keeps the gaps that compaction had left in its own source.
+  private Copies commonBatches(Partition partition) {
+    TopicPartition id = partition.topicPartition();
+    long start = partition.hosted().log().localStartOffset();
+    Copies common =
+        undamaged.filter(it -> it.log().equals(id.toString()) && it.baseOffset() >= start);
+    for (SimulatedNode node : others()) {
+      if (node.assembly() instanceof NodeAssembly other && other.hosted().partition(id) != null) {
+        common = common.filter(Copies.on(node, ROOT)::contains);
+      }
+    }
+    return common;
+  }
+
+  /// A mirror has the holes of its source, even if it has never compacted.
   private boolean hasSourceGaps(Partition partition) {
-    String topic = partition.id().topic();
-    return topic.contains(Program.SharedTopic.RESTORED)
-        || (cluster.image() instanceof MetadataImage image
-            && FormerlyCompacted.contains(image, topic));
+    return cluster.image() instanceof MetadataImage image
+        && FormerlyCompacted.contains(image, partition.id().topic());
   }
 
   /// On any replica: a topic keeps its holes after its cleanup policy has changed.

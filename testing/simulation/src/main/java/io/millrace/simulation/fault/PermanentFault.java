@@ -92,6 +92,11 @@ final class PermanentFault extends Incident {
   }
 
   @Override
+  boolean impedesTarget(long sinceNanos) {
+    return true;
+  }
+
+  @Override
   boolean mayStop(SimulatedNode node) {
     return node == target && fault.kind() == FaultKind.PERMANENT_FULL_DISK;
   }

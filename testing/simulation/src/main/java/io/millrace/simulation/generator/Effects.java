@@ -36,6 +36,8 @@ public record Effects(Set<String> names) {
   private static final List<String> TOPOLOGIES = Words.all(Topology.class);
   private static final Map<String, FaultKind> FAULTS =
       Stream.of(FaultKind.values()).collect(Collectors.toMap(Words::of, kind -> kind));
+  private static final Map<String, List<String>> SEQUENCES =
+      Stream.of(Sequence.values()).collect(Collectors.toMap(Words::of, Sequence::effects));
   private static final List<String> CLIENTS = Words.all(ClientKind.class);
   private static final Set<FaultKind> SINGLE_NODE_FAULTS =
       Scenario.parse("nodes=1 durability=fsync workloads=mixed")
@@ -72,7 +74,8 @@ public record Effects(Set<String> names) {
       case "links/create", "links/delete" -> List.of("links/create", "links/delete");
       case "links/resume", "links/pause" -> List.of("links/resume", "links/pause");
       case "links/drop-lease" -> List.of("lease");
-      default -> List.of();
+      default ->
+          SEQUENCES.containsKey(name) ? List.copyOf(of(SEQUENCES.get(name)).names) : List.of();
     };
   }
 
@@ -91,8 +94,17 @@ public record Effects(Set<String> names) {
         && faults.size() <= MAX_FAULTS
         && faults.stream().filter(Effects::isSerial).count() <= MAX_SERIAL_FAULTS
         && topology().isPresent()
+        && sequence().stream().allMatch(this::leavesRoomFor)
+        && (!has("lost-broker") || (!has("regions") && topology().get() == Topology.SINGLE))
         && (!has("many-brokers")
             || (!has("regions") && faults.stream().noneMatch(Effects::isSerial)));
+  }
+
+  /// Another serial fault could delay that of the sequence beyond its other steps.
+  private boolean leavesRoomFor(Sequence sequence) {
+    List<FaultKind> own = of(List.of(Words.of(sequence))).faults();
+    return own.stream().noneMatch(Effects::isSerial)
+        || faults().stream().filter(Effects::isSerial).allMatch(own::contains);
   }
 
   /// An estimate of the program's CPU time, in arbitrary units.
@@ -114,7 +126,7 @@ public record Effects(Set<String> names) {
 
   /// With ten brokers, replicas are placed on a ring.
   int nodes() {
-    return has("many-brokers") ? 10 : needReplicas() ? 3 : 1;
+    return has("many-brokers") ? 10 : has("lost-broker") ? 5 : needReplicas() ? 3 : 1;
   }
 
   boolean needReplicas() {
@@ -133,6 +145,10 @@ public record Effects(Set<String> names) {
       case STALL, HANGING_DISK, WRONG_CLOCK, FULL_TRANSACTION_LOG, CLONE -> 6;
       default -> isSerial(kind) ? 13 : 1;
     };
+  }
+
+  Optional<Sequence> sequence() {
+    return Stream.of(Sequence.values()).filter(it -> has(Words.of(it))).findFirst();
   }
 
   List<FaultKind> faults() {

@@ -20,7 +20,8 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /// Selects the effects of short programs: a client, a kind of topic, an operation and a fault, and
-/// in half of them one more of the last three.
+/// in half of them one more of the last three. In some, a [Sequence] replaces the operation, and in
+/// half of those the fault too.
 ///
 /// Each choice is the one whose pairs with the earlier choices have run least, relative to their
 /// weights. The counts cover the preceding seeds of a block, whether those were explored or not. So
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 /// Thread-safe.
 public final class ShortPrograms {
   private static final int BLOCK_SEEDS = 1_024;
+  private static final int PROGRAMS_PER_SEQUENCE = 4;
 
   private record Kind(String name, double weight) {}
 
@@ -60,6 +62,9 @@ public final class ShortPrograms {
               Words.all(WanFault.class).stream().map(it -> new Kind(it, 1)))
           .toList();
 
+  private static final List<Kind> SEQUENCES =
+      Stream.of(Sequence.values()).map(it -> new Kind(Words.of(it), it.weight)).toList();
+
   private final LongPredicate isShort;
 
   /// Of one kind with itself, the number of its programs.
@@ -90,7 +95,7 @@ public final class ShortPrograms {
 
   /// Faults that change stored state matter most, and single nodes cost least.
   private static double weight(FaultKind fault) {
-    if (fault.onlyDelays()) {
+    if (fault.onlyDelays() || fault == FaultKind.ABANDONED_SESSIONS) {
       return 0.5;
     }
     return Effects.of(List.of(Words.of(fault))).needReplicas() ? 1 : 6;
@@ -116,15 +121,8 @@ public final class ShortPrograms {
   }
 
   private Effects select(SplittableRandom random) {
-    List<List<Kind>> slots = new ArrayList<>(List.of(TOPICS, OPERATIONS, FAULTS));
-    if (random.nextBoolean()) {
-      slots.add(slots.get(random.nextInt(slots.size())));
-    }
-    slots.add(CLIENTS);
-    Collections.shuffle(slots, random);
-
     List<Kind> chosen = new ArrayList<>();
-    for (List<Kind> slot : slots) {
+    for (List<Kind> slot : slots(random)) {
       // The random part of a count decides among equals, in proportion to their weights.
       Map<Kind, Double> usage = new LinkedHashMap<>();
       slot.forEach(it -> usage.put(it, usage(it, chosen, random.nextDouble())));
@@ -139,6 +137,21 @@ public final class ShortPrograms {
       chosen.forEach(other -> pairCounts.merge(List.of(one.name, other.name), 1, Integer::sum));
     }
     return effects(chosen);
+  }
+
+  private static List<List<Kind>> slots(SplittableRandom random) {
+    List<List<Kind>> slots = new ArrayList<>(List.of(TOPICS, OPERATIONS, FAULTS));
+    if (random.nextInt(PROGRAMS_PER_SEQUENCE) == 0) {
+      return random.nextBoolean()
+          ? List.of(SEQUENCES, TOPICS, CLIENTS)
+          : List.of(SEQUENCES, TOPICS, CLIENTS, FAULTS);
+    }
+    if (random.nextBoolean()) {
+      slots.add(slots.get(random.nextInt(slots.size())));
+    }
+    slots.add(CLIENTS);
+    Collections.shuffle(slots, random);
+    return slots;
   }
 
   private double usage(Kind candidate, List<Kind> chosen, double fraction) {

@@ -2,6 +2,7 @@ package io.millrace.simulation.generator;
 
 import io.millrace.simulation.link.WanFault;
 import io.millrace.simulation.operator.Command;
+import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.FaultKind;
@@ -9,11 +10,16 @@ import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Words;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Draws steps that are likely to have the given [Effects]. Commands get valid arguments and the
 /// steps that must precede them. They overlap with ordinary faults, and sometimes with a cluster's
@@ -21,6 +27,8 @@ import java.util.TreeMap;
 final class TargetedSteps {
   private static final int SWITCH_MS = 5_000;
   private static final int DEFAULT_TIMERS_MS = 40_000;
+
+  private static final Pattern SYMBOL = Pattern.compile("\\b[A-Z]\\b");
 
   /// Commands whose other arguments do other work.
   private static final Set<String> VARIED =
@@ -64,17 +72,51 @@ final class TargetedSteps {
 
   List<Step> generate() {
     addLinkCommands();
+    effects.sequence().ifPresent(this::addSequence);
     Command.ALL.stream()
         .filter(it -> effects.has(it.name()) && !it.parameters().has("link"))
+        .filter(_ -> effects.sequence().isEmpty())
         .forEach(this::addCommand);
     Words.all(WanFault.class).stream()
         .filter(effects::has)
         .forEach(it -> steps.add(time(), Topology.ORIGIN, it, "for=1.5"));
-    effects.faults().stream()
+    unsequencedFaults()
         .filter(it -> !Effects.isSerial(it))
         .forEach(it -> addFault(it.isLong() ? 0 : time(), Topology.ORIGIN, it));
     addSerialFaults();
     return steps.added();
+  }
+
+  private Stream<FaultKind> unsequencedFaults() {
+    List<String> sequenced = effects.sequence().stream().flatMap(Sequence::actions).toList();
+    return effects.faults().stream().filter(it -> !sequenced.contains(Words.of(it)));
+  }
+
+  private void addSequence(Sequence sequence) {
+    List<Integer> nodes =
+        random.shuffled(IntStream.rangeClosed(1, program.scenario().nodes()).boxed().toList());
+    Map<String, Integer> symbols = new TreeMap<>(Map.of("P", random.between(0, 2)));
+    for (int i = 0; i < nodes.size(); i++) {
+      symbols.put(Character.toString('A' + i), nodes.get(i));
+    }
+    int atMs = random.between(3_000, 4_500);
+    for (Sequence.Line line : sequence.lines()) {
+      atMs += random.between(line.minMs(), line.maxMs());
+      String action = random.of(line.actions());
+      Map<String, String> arguments = new LinkedHashMap<>();
+      if (Words.all(FaultKind.class).contains(action)) {
+        arguments.putAll(Options.parse(faultOptions(Words.one(FaultKind.class, action))).values());
+      }
+      line.arguments()
+          .values()
+          .forEach((key, choices) -> arguments.put(key, random.of(List.of(choices.split("\\|")))));
+      String text =
+          SYMBOL
+              .matcher(new Options(arguments).toString())
+              .replaceAll(it -> String.valueOf(symbols.get(it.group())));
+      steps.add(atMs, Topology.ORIGIN, action, text);
+    }
+    periodMs = atMs;
   }
 
   /// In a short program, half of the steps are close to an earlier one.
@@ -205,8 +247,7 @@ final class TargetedSteps {
 
   /// Distributes them over the clusters, so that each has at most one final fault, as its last.
   private void addSerialFaults() {
-    List<FaultKind> kinds =
-        random.shuffled(effects.faults().stream().filter(Effects::isSerial).toList());
+    List<FaultKind> kinds = random.shuffled(unsequencedFaults().filter(Effects::isSerial).toList());
     kinds.sort(Comparator.comparing(Effects::isFinal).thenComparing(Effects::addsBrokers));
     List<String> clusters = random.shuffled(program.topology().clusters());
     for (int first = 0; first < clusters.size(); first++) {
@@ -220,18 +261,20 @@ final class TargetedSteps {
     }
   }
 
-  private void addFault(int atMs, String cluster, FaultKind kind) {
+  private String faultOptions(FaultKind kind) {
     int node = random.between(1, program.scenario().nodes());
-    String options =
-        "for="
-            + Step.seconds(
-                random.between(100, isShort && kind.isIncident() ? 5_000 : 2_000) * Step.MS)
-            + " node="
-            + node
-            + " other="
-            + (node + 1)
-            + " detail="
-            + random.between(0, 999_999);
+    return "for="
+        + Step.seconds(random.between(100, isShort && kind.isIncident() ? 5_000 : 2_000) * Step.MS)
+        + " node="
+        + node
+        + " other="
+        + (node + 1)
+        + " detail="
+        + random.between(0, 999_999);
+  }
+
+  private void addFault(int atMs, String cluster, FaultKind kind) {
+    String options = faultOptions(kind);
     if (kind == FaultKind.BIT_FLIP) {
       // Only batches below a checkpoint are damaged, and a clean stop writes one.
       steps.add(Math.max(3_000, atMs / 2), cluster, Words.of(FaultKind.RESTART), options);

@@ -1,5 +1,6 @@
 package io.millrace.simulation.model;
 
+import io.millrace.admin.health.HealthReport;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.simulation.audit.InvariantBroken;
@@ -21,7 +22,7 @@ final class ClustersConverge {
     for (ClusterView view : end.views()) {
       require(
           view.health().problems().stream()
-              .noneMatch(it -> it.severity().equals("error") && !isExpected(end, view, it.kind())),
+              .noneMatch(it -> it.severity().equals("error") && !isExpected(end, view, it)),
           view,
           view.health().problems());
       require(
@@ -63,10 +64,12 @@ final class ClustersConverge {
   }
 
   /// Other rules judge links, which an operator may have broken, and missing records.
-  private static boolean isExpected(FinalState end, ClusterView view, String kind) {
+  private static boolean isExpected(FinalState end, ClusterView view, HealthReport.Entry problem) {
+    String kind = problem.kind();
     return (kind.equals("link_broken") && mayHaveBrokenLink(end, view))
         || (kind.equals(ClusterView.REMOTE_UNREADABLE)
-            && end.operator.mayLackRemoteSegments(view.name()))
+            && problem.partitions().stream()
+                .allMatch(it -> end.operator.mayLackRemoteSegments(view.name(), it)))
         || (kind.equals(MissingKeysReturn.PROBLEM)
             && (end.faults.restores().findAny().isPresent()
                 || end.operator.any(it -> it.has("type", "unclean"))));

@@ -62,13 +62,9 @@ public final class FaultHistory {
                     && command.sentNanos < it.restoreNanos());
   }
 
-  /// Whether a backup has brought back a folder of this topic's trash.
-  boolean hasRestoredTrash(String cluster, String topic) {
-    return replicaRestores.get(cluster) instanceof FaultLog log
-        && log.replicaRestores().stream()
-            .flatMap(it -> it.folders().stream())
-            .map(Topology::sharedName)
-            .anyMatch(it -> it.startsWith(topic + "-") && it.endsWith("-stray"));
+  boolean hasRemoteDeletionSince(String cluster, TopicPartition partition, long nanos) {
+    return logs.get(cluster) instanceof FaultLog log
+        && log.hasRemoteDeletionSince(partition, nanos);
   }
 
   Stream<Injection> all() {

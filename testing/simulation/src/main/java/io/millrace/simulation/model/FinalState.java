@@ -306,7 +306,7 @@ final class FinalState {
   /// Whether the cluster reports that the record's remote segment may be gone, and a restore
   /// explains that.
   boolean isUnreadable(Write.Item item, ClusterView view) {
-    return operator.mayLackRemoteSegments(view.name())
+    return operator.mayLackRemoteSegments(view.name(), item.partition())
         && ((ClusterView.reports(view.health(), ClusterView.REMOTE_UNREADABLE, item.partition())
                 && isBeforeStart(item, view))
             || view.tails(item.partition())

@@ -151,7 +151,7 @@ final class GroupsSkipNothing {
                     primary,
                     isProcessed.and(it -> end.clients.item(it).write().beganNanos > doneNanos)))
         || (ClusterView.reports(primary.health(), ClusterView.REMOTE_UNREADABLE, input)
-            && end.operator.mayLackRemoteSegments(primary.name()));
+            && end.operator.mayLackRemoteSegments(primary.name(), input));
   }
 
   /// Whether a position in another version of the partition may lie beyond the offset. Markers can

@@ -117,7 +117,8 @@ final class KeptOrReported {
         return removal.cause() instanceof Removal.Compaction ? Fate.REPLACED : Fate.EXPIRED;
       }
     }
-    if (!removals.isEmpty()) {
+    // A deletion that a restore has undone names later records too.
+    if (!removals.isEmpty() && !end.isUnreadable(item, home)) {
       removed.put(item, removals);
       return RemovedRecordsReturn.fate(end, item, removals);
     }

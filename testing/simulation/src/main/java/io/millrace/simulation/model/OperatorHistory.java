@@ -24,6 +24,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -282,19 +283,24 @@ public final class OperatorHistory {
 
   /// Whether a restore of the cluster may need remote segments that were deleted after its backup:
   /// by healing, or with a deleted topic that has left the trash.
-  public boolean mayLackRemoteSegments(String cluster) {
+  public boolean mayLackRemoteSegments(String cluster, TopicPartition partition) {
+    String topic = Topology.sharedName(partition.topic());
+    var shared = new TopicPartition(topic, partition.partition());
     return mayHaveUndoneHealing(cluster)
         || faults
             .restores(cluster)
             .anyMatch(restore ->
-                isUndone(restore, cluster, "delete-topics")
-                    && isUndone(restore, cluster, "trash/restore", "trash/purge"));
+                faults.hasRemoteDeletionSince(cluster, shared, restore.backupNanos())
+                    && isUndone(restore, cluster, topic, "delete-topics")
+                    && isUndone(restore, cluster, topic, "trash/restore", "trash/purge"));
   }
 
-  private boolean isUndone(FaultLog.Restore restore, String cluster, String... actions) {
+  private boolean isUndone(
+      FaultLog.Restore restore, String cluster, String topic, String... actions) {
     return all(actions)
         .anyMatch(it ->
             it.isAt(cluster)
+                && it.has("topic", topic)
                 && restore.backupNanos() < it.acceptedNanos
                 && it.sentNanos < restore.restoreNanos());
   }

@@ -115,15 +115,10 @@ final class TrashDamage {
 
   /// Whether an event explains why an entry of this topic cannot be restored.
   ///
-  /// A backup may bring back an entry whose remote segments are deleted. A follower whose clock is
-  /// behind takes routine retention for a trim, and its leader does not keep those segments.
+  /// A restored cluster may list remote segments that are deleted.
   static boolean explainsFailure(FinalState end, String cluster, String topic) {
     boolean tiered = end.program.topicNames().contains(topic) && end.isTiered(topic);
-    return (tiered && end.faults.hasRestoredTrash(cluster, topic))
-        || (tiered
-            && end.faults
-                .in(cluster)
-                .anyMatch(it -> it.kind().destroysCluster() || it.kind() == FaultKind.CLOCK_JUMP))
+    return (tiered && end.faults.in(cluster).anyMatch(it -> it.kind().destroysCluster()))
         || destructiveFaults(end, cluster)
             .flatMap(it -> end.faults.damages(cluster, it))
             .anyMatch(it -> it.partition().topic().equals(topic));

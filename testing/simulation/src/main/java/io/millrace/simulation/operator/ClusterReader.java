@@ -38,10 +38,9 @@ import org.apache.kafka.common.requests.MetadataRequest;
 /// @param replica the source of the records: 0 for the leaders, otherwise that in-sync follower
 public record ClusterReader(Program program, ClusterAccess site, int replica) {
 
-  /// @param mayLackSegments whether the cluster may have deleted remote segments that it needs
-  ///   again
+  /// @param mayLackSegments the partitions that may need remote segments that were deleted
   /// @throws ApiException if a request fails
-  public ClusterView read(boolean mayLackSegments) {
+  public ClusterView read(Predicate<TopicPartition> mayLackSegments) {
     HealthReport health = ownProblems(site.read(HealthReport.OPERATION, new NoParameters()));
     List<LinkStatus> links =
         ownLinks(program, site.read(LinkOperations.STATUS, new LinkQuery(null)));
@@ -117,7 +116,7 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
 
   /// Reads only the local records if `health` has announced the failure.
   private ClusterView.Contents fetchReadable(
-      boolean mayLackSegments,
+      Predicate<TopicPartition> mayLackSegments,
       HealthReport health,
       MetadataResponseTopic topic,
       MetadataResponsePartition state) {
@@ -126,15 +125,17 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
     } catch (KafkaStorageException e) {
       var partition = new TopicPartition(topic.name(), state.partitionIndex());
       if (!ClusterView.reports(health, ClusterView.REMOTE_UNREADABLE, partition)
-          || !mayLackSegments) {
+          || !mayLackSegments.test(partition)) {
         throw e;
       }
       return site.fetchFrom(ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP, topic, state, replica);
     }
   }
 
+  /// @param undeleted the topics whose last deletion is undone under their own names
   /// @param mayFail the entries that may be damaged. The model decides if they were needed
-  public void restoreTrash(Predicate<TrashEntry> wanted, Predicate<TrashEntry> mayFail) {
+  public void restoreTrash(
+      Predicate<TrashEntry> wanted, Set<String> undeleted, Predicate<TrashEntry> mayFail) {
     TrashCommands.restoreAll(
         program,
         site,
@@ -142,16 +143,17 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
             .map(MetadataResponseTopic::name)
             .toList(),
         wanted,
+        undeleted,
         mayFail);
   }
 
   /// Reads the partitions of this program's restored topics, ordered by their names.
   ///
   /// @throws ApiException while a replica is not in sync, and so could not be read
-  public List<ClusterView.Contents> readRestored() {
+  public List<ClusterView.Contents> readRestored(Set<String> undeleted) {
     Map<TopicPartition, ClusterView.Contents> logs = new TreeMap<>(Requests.BY_NAME);
     for (var topic : topics(MetadataRequest.Builder.allTopics())) {
-      if (topic.name().contains(Program.SharedTopic.RESTORED)
+      if ((topic.name().contains(Program.SharedTopic.RESTORED) || undeleted.contains(topic.name()))
           && program.topicNames().stream().anyMatch(topic.name()::contains)) {
         for (var state : topic.partitions()) {
           var partition = new TopicPartition(topic.name(), state.partitionIndex());

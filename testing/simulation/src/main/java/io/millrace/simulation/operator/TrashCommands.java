@@ -8,8 +8,10 @@ import io.millrace.simulation.program.Options;
 import io.millrace.simulation.program.Program;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.errors.ApiException;
+import org.jspecify.annotations.Nullable;
 
 /// The changes of the trash. Topics are restored beside the originals, and keep all their records.
 final class TrashCommands {
@@ -59,10 +61,15 @@ final class TrashCommands {
       ClusterAccess site,
       Collection<String> existing,
       Predicate<TrashEntry> wanted,
+      Set<String> undeleted,
       Predicate<TrashEntry> mayFail) {
-    for (TrashEntry entry :
-        site.read(TrashOperations.LIST, new NoParameters()).entries().reversed()) {
-      String target = entry.name() + Program.SharedTopic.RESTORED + entry.id();
+    List<TrashEntry> entries = site.read(TrashOperations.LIST, new NoParameters()).entries();
+    for (TrashEntry entry : entries.reversed()) {
+      boolean keepsName =
+          undeleted.contains(entry.name())
+              && !existing.contains(entry.name())
+              && entry.equals(lastDeletion(entries, entry.name()));
+      String target = entry.name() + (keepsName ? "" : Program.SharedTopic.RESTORED + entry.id());
       if (!entry.isGroup()
           && wanted.test(entry)
           && !existing.contains(target)
@@ -80,5 +87,12 @@ final class TrashCommands {
         }
       }
     }
+  }
+
+  private static @Nullable TrashEntry lastDeletion(List<TrashEntry> newestFirst, String topic) {
+    return newestFirst.stream()
+        .filter(it -> it.name().equals(topic) && it.cause().equals("topic_deletion"))
+        .findFirst()
+        .orElse(null);
   }
 }

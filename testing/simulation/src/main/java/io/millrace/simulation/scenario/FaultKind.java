@@ -80,6 +80,10 @@ public enum FaultKind {
   SILENT_CLIENTS,
   /// `__remote_log_metadata` loses its older records, or all of them.
   LOST_CATALOG,
+  /// Another program nearly fills one volume for a while. No write fails.
+  LOW_SPACE,
+  /// A client takes all fetch sessions of one broker, and never uses them.
+  ABANDONED_SESSIONS,
   /// A log directory, a partition's folder or the metadata log of one node returns from a backup.
   RESTORE_DIRECTORY,
   /// All directories of one node return from a backup.
@@ -209,7 +213,7 @@ public enum FaultKind {
   public boolean destroysFiles(Durability durability) {
     return switch (this) {
       case POWER, REMOUNT -> durability == Durability.PAGE_CACHE;
-      case DISK_LOSS, DISK_ERROR, DISK_FULL, PERMANENT_FULL_DISK, MEMBERSHIP -> true;
+      case DISK_LOSS, DISK_ERROR, DISK_FULL, LOW_SPACE, PERMANENT_FULL_DISK, MEMBERSHIP -> true;
       case DEAD_DIRECTORY, ABSENT_DIRECTORY, CORRUPT_JOURNAL, BIT_FLIP, INDEX_FLIP -> true;
       case RESTORE_DIRECTORY, RESTORE_NODE, MISSING_FILE, SHORT_FILE -> true;
       default -> false;
@@ -220,6 +224,7 @@ public enum FaultKind {
   public boolean isExternal() {
     return switch (this) {
       case CLEANUP, CORRUPT_JOURNAL, ABSENT_DIRECTORY, SILENT_CLIENTS, LOST_CATALOG -> true;
+      case LOW_SPACE, ABANDONED_SESSIONS -> true;
       default -> false;
     };
   }
@@ -261,8 +266,8 @@ public enum FaultKind {
   /// frozen process says so itself (`Disturbances`).
   public boolean isFeltByClients() {
     return switch (this) {
-      case CLOCK_JUMP, SLOW_DISK, DISK_ERROR, READ_ERROR, DISK_FULL, DEAD_DIRECTORY, SLOW_PROCESS ->
-          true;
+      case CLOCK_JUMP, SLOW_DISK, DISK_ERROR, READ_ERROR, DISK_FULL, DEAD_DIRECTORY -> true;
+      case SLOW_PROCESS, LOW_SPACE -> true;
       default -> false;
     };
   }

@@ -1,6 +1,7 @@
 package io.millrace.simulation.scenario;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,6 +52,7 @@ public final class FaultLog {
   public record Damage(int node, TopicPartition partition, long fromOffset, long nanos) {}
 
   private final List<Damage> damages = new ArrayList<>();
+  private final Map<TopicPartition, Long> remoteDeletionNanos = new HashMap<>();
   private final List<Leader> leaders = new ArrayList<>();
   private final List<Injection> injections = new ArrayList<>();
   private final List<Restore> restores = new ArrayList<>();
@@ -91,6 +93,15 @@ public final class FaultLog {
 
   public List<Damage> damages() {
     return damages;
+  }
+
+  /// The store has deleted a segment of a partition with this shared name.
+  public void onRemoteDeletion(TopicPartition partition, long nanos) {
+    remoteDeletionNanos.put(partition, nanos);
+  }
+
+  public boolean hasRemoteDeletionSince(TopicPartition partition, long nanos) {
+    return remoteDeletionNanos.getOrDefault(partition, Long.MIN_VALUE) > nanos;
   }
 
   public void onLeader(Leader leader) {

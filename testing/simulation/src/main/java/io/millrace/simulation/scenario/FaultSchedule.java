@@ -150,7 +150,7 @@ public final class FaultSchedule {
           case PAUSE -> (nodes == 1 ? 3 : 6) * SECOND;
           case VOTER, MEMBERSHIP, CUT, CUT_ONE_WAY, CLOCK_DRIFT -> 6 * SECOND;
           case CUT_PAIR, DEAD_DIRECTORY -> 12 * SECOND;
-          case LOSS, DELAY, BANDWIDTH, SLOW_DISK -> 5 * SECOND;
+          case LOSS, DELAY, BANDWIDTH, SLOW_DISK, LOW_SPACE -> 5 * SECOND;
           case DISK_ERROR, DISK_FULL, READ_ERROR -> 2 * SECOND;
           case RESTORE_DIRECTORY, RESTORE_NODE, RESTORE_METADATA, RESTORE_CLUSTER -> 6 * SECOND;
           case MISSING_FILE, SHORT_FILE, STALL -> 3 * SECOND;
@@ -166,7 +166,8 @@ public final class FaultSchedule {
           case FULL_TRANSACTION_LOG, LOST_QUORUM, SECOND_FAILURE, LOST_BROKER, LAST_COPY ->
               8 * SECOND;
           case SLOW_LINK, SLOW_PROCESS -> 300 * SECOND;
-          case RESET, CLOCK_JUMP, UPGRADE, BIT_FLIP, INDEX_FLIP, LOST_CATALOG -> SECOND / 5;
+          case RESET, CLOCK_JUMP, UPGRADE, BIT_FLIP, INDEX_FLIP, LOST_CATALOG, ABANDONED_SESSIONS ->
+              SECOND / 5;
         };
     double skew = random.nextDouble();
     return shortest + (long) (skew * skew * (longest - shortest));

@@ -3,6 +3,10 @@ package io.millrace.simulation.mutant;
 import static io.millrace.simulation.mutant.Edit.in;
 import static io.millrace.simulation.mutant.Edit.inKafka;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
@@ -181,6 +185,34 @@ final class ExcuseMutants {
             step 2 at 5 east restart node=2 other=1 for=0.5 detail=0
             """,
             in("replication.partition.LogComparison", "isExempt").returns(false)),
+        Mutant.of(
+                PREFIX + "a purged entry that has returned, a later trim deletes remote segments",
+                regression("returned-trash-item-blocks-other-partitions"),
+                in("tiering.read.TierView", "trashedFrom").returns(Long.MAX_VALUE))
+            .caught(1, Set.of("RemovedRecordsReturn")),
+        of(
+            "the gaps of a restored topic, a replica ignores a missing segment",
+            "Progress",
+            "nodes=3 seconds=4 faults=missing-file",
+            COMPACTED,
+            """
+            client idempotent events
+            step 0 at 2.5 east delete-topics topic=events
+            step 1 at 3 east trash/restore topic=events
+            step 2 at 3.9 east missing-file node=1 other=2 for=1 detail=2
+            """,
+            in("log.SegmentInventory", "load").returns(0L)),
+        Mutant.of(
+                PREFIX + "a discarded topic, health hides its missing segments",
+                regression("restored-cluster-lacks-a-discarded-topic"),
+                in("tiering.read.Chain", "describeUnreadable").isEmpty())
+            .caught(2, Set.of("Progress")),
+        Mutant.of(
+                PREFIX
+                    + "the absence of a last copy, it leaves the ISR before Kafka's session ends",
+                "nodes=5 seconds=4 workloads=none faults=last-copy",
+                in("metadata.impairment.Redundancy", "survivesFailure").returns(true))
+            .caught(5, Set.of("OneFailureIsSurvivable")),
         of(
             "a reverted retention, a trim passes its offset",
             "KeptOrReported",
@@ -323,6 +355,18 @@ final class ExcuseMutants {
             step 0 at 1 east wan-cut for=2.5
             """,
             in("linking.state.BrokerOperations$LinkProgress", "rpoMs").returns(0L)));
+  }
+
+  private static String regression(String name) {
+    try {
+      return Files.readString(
+          Path.of(
+              System.getProperty("basedir", ""),
+              "src/test/resources/programs/regression",
+              name + ".program"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static Mutant of(

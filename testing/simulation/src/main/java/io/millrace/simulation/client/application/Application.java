@@ -213,6 +213,12 @@ public abstract class Application {
     stopping = true;
   }
 
+  /// Kills the process for good.
+  public final void kill() {
+    stop();
+    context.machine().loops().getFirst().execute(this::restart);
+  }
+
   final void restart() {
     process.kill();
     onExit();
