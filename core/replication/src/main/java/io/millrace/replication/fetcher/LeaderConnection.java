@@ -116,9 +116,22 @@ final class LeaderConnection {
         && pipeline.inFlight() == 0
         && nanos() - lastSendNanos >= KEEP_ALIVE_NANOS) {
       lastSendNanos = nanos();
-      current.peer.send(
-          KEEP_ALIVE, timeout, ResponseHandler.parsed(ApiKeys.API_VERSIONS, _ -> {}, _ -> {}));
+      ping(current.peer, timeout);
     }
+  }
+
+  /// Precedes the first fetch on a connection that was opened long ago by [#connect]. If a firewall
+  /// has dropped it, it gets the time of a new connection's greeting, and not that of a fetch.
+  void verifyIfOld() {
+    if (current != null
+        && current.peer.isConnected()
+        && nanos() - current.createdNanos >= KEEP_ALIVE_NANOS) {
+      ping(current.peer, Patience.inAll(FetcherHost.GREETING_TIMEOUT_MS));
+    }
+  }
+
+  private static void ping(PeerConnection peer, Patience patience) {
+    peer.send(KEEP_ALIVE, patience, ResponseHandler.parsed(ApiKeys.API_VERSIONS, _ -> {}, _ -> {}));
   }
 
   private @Nullable Handler open() {
@@ -226,6 +239,7 @@ final class LeaderConnection {
   private final class Handler implements ResponseHandler {
     final PeerConnection peer;
     final FetcherHost.@Nullable Address address;
+    final long createdNanos = nanos();
     long requestNumber;
     boolean hasMoreSlices;
 

@@ -89,6 +89,9 @@ final class ReplicaFetcher implements LeaderConnection.Owner {
   /// Replaces partitions that it has in another leader epoch.
   void addPartitions(List<FollowedPartition> added) {
     disconnectIfLeaderRestarted();
+    if (partitions.isEmpty()) {
+      connection.verifyIfOld();
+    }
     connection.onPartitionsChanged();
     for (FollowedPartition followed : added) {
       FollowedPartition replaced = partitions.get(followed.key);

@@ -142,6 +142,10 @@ final class ControlMutants {
             "DroppedPacketScenes.droppedBrokerConnectionsStopWritesForOneTimeout",
             in("replication.fetcher.LeaderConnection", "failIfStale").isEmpty()),
         SceneMutants.of(
+            "a failover trusts an old idle connection",
+            "DroppedPacketScenes.droppedIdleConnectionsHardlyDelayAFailover",
+            in("replication.fetcher.LeaderConnection", "verifyIfOld").isEmpty()),
+        SceneMutants.of(
             "an idle connection outlives the timeout of another",
             "DroppedPacketScenes.droppedControllerConnectionsFenceNoBroker",
             in("peer.PeerConnection", "closeIfIdleAndStale").isEmpty()),

@@ -5,6 +5,7 @@ import static io.millrace.simulation.SteadyCluster.TOPIC;
 import static io.millrace.simulation.cluster.SimulatedCluster.BROKER_PORT;
 import static io.millrace.simulation.cluster.SimulatedCluster.CONTROLLER_PORT;
 import static io.millrace.simulation.scene.Stage.check;
+import static java.util.stream.Collectors.partitioningBy;
 
 import io.millrace.simulation.SteadyCluster;
 import io.millrace.simulation.client.ClientSoftware;
@@ -22,7 +23,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
-/// The network between three nodes drops packets without a reset, and no process fails. The timers
+/// The network between three nodes drops packets without a reset. The timers
 /// are the defaults, so `replica.socket.timeout.ms` and `replica.lag.time.max.ms` are 30 s.
 public final class DroppedPacketScenes {
   private static final int PARTITIONS = 6;
@@ -55,6 +56,24 @@ public final class DroppedPacketScenes {
     scene.dropConnections(BROKER_PORT);
     scene.run(30);
     scene.awaitCommits(transactions, 2);
+  }
+
+  /// Two brokers lead nothing, so the connections between them are idle until the leader is killed.
+  public static void droppedIdleConnectionsHardlyDelayAFailover() {
+    var stage = new SteadyCluster(2, 3, Map.of()).start();
+    stage.serve(1, 30_000);
+    stage.world.runFor(65 * SECOND);
+    var nodes = stage.cluster.nodes().stream().collect(partitioningBy(it -> stage.cluster.leads(it) > 0));
+    for (SimulatedNode from : nodes.get(false)) {
+      for (SimulatedNode to : nodes.get(false)) {
+        stage.world.network().dropConnections(from.name(), to.name(), BROKER_PORT);
+      }
+    }
+
+    nodes.get(true).getFirst().kill();
+    stage.world.runFor(10 * SECOND);
+
+    expectAtMost(4, stage.clients.getFirst().longestGap());
   }
 
   /// Raft's timeout is the shortest. It must also rescue heartbeats and forwarded requests.
