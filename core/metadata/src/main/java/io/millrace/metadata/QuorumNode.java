@@ -11,7 +11,6 @@ import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.QuorumEndpoints;
 import io.millrace.metadata.config.QuorumSettings;
-import io.millrace.metadata.config.Rack;
 import io.millrace.metadata.config.RegionSettings;
 import io.millrace.metadata.controller.Activation;
 import io.millrace.metadata.controller.ActiveController;
@@ -72,8 +71,6 @@ public final class QuorumNode {
   /// @param lifecycle keeps it registered
   /// @param producerIds what it gives to producers
   private record BrokerRole(BrokerLifecycle lifecycle, Lease session, ProducerIds producerIds) {}
-
-  private static final long CONTROLLER_SILENCE_NANOS = 1_500_000_000L;
 
   private final World world;
   private final int nodeId;
@@ -212,14 +209,6 @@ public final class QuorumNode {
         controlLoop, channel, identity.nodeId(), id(world), endpoints, unstable(config));
   }
 
-  /// Even a busy controller responds to metadata fetches. If only the direction from it has failed,
-  /// further heartbeats would keep a broker in charge that cannot change any ISR.
-  private boolean isControllerSilent() {
-    return raft.leaderSilenceNanos() > CONTROLLER_SILENCE_NANOS
-        && !bypass.isEnabled()
-        && !raft.client().leaderAndEpoch().isLeader(nodeId);
-  }
-
   private BrokerRole brokerRole(
       World world,
       AbstractConfig config,
@@ -227,7 +216,6 @@ public final class QuorumNode {
       QuorumEndpoints endpoints,
       long previousBrokerEpoch) {
     Map<Path, Uuid> logDirs = identity.logDirectoryIds();
-    boolean hasRegion = Rack.parse(config.getString(ServerConfigs.BROKER_RACK_CONFIG)) != null;
     int intervalMs = config.getInt(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG);
     long sessionMs = config.getInt(KRaftConfigs.BROKER_SESSION_TIMEOUT_MS_CONFIG);
     // Half of the slack is for a late response. In the other half, followers copy the last records.
@@ -248,8 +236,7 @@ public final class QuorumNode {
                 previousBrokerEpoch,
                 unstable(config)),
             intervalMs,
-            session,
-            () -> hasRegion && isControllerSilent());
+            session);
     raft.reportPlainWrites(lifecycle.plainWrites()::areRecent);
     // Before all other listeners, so that a broker that fails the check loads no partition.
     images.add(

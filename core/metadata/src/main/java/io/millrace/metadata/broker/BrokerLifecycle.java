@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
@@ -86,7 +85,6 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private BrokerIdentity identity;
   private final long intervalMs;
   private final Lease session;
-  private final BooleanSupplier controllerUnreachable;
   private final List<Runnable> onRegistration = new ArrayList<>();
   private final List<Runnable> onCaughtUp = new ArrayList<>();
   private final List<Runnable> onUnfenced = new ArrayList<>();
@@ -114,17 +112,13 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   private Timer patience = () -> {};
 
   /// @param loop a connection loop
-  /// @param controllerUnreachable whether a missing response means a failed link, not a busy
-  ///   controller. The broker then lets its session expire
   public BrokerLifecycle(
       EventLoop loop,
       Clock clock,
       ControllerChannel controller,
       BrokerIdentity identity,
       int intervalMs,
-      Lease session,
-      BooleanSupplier controllerUnreachable) {
-    this.controllerUnreachable = controllerUnreachable;
+      Lease session) {
     this.loop = loop;
     this.clock = clock;
     this.controller = controller;
@@ -367,7 +361,7 @@ public final class BrokerLifecycle implements ImageListener, AutoCloseable {
   }
 
   private void sendKeepAlive() {
-    if (inFlight && !controllerUnreachable.getAsBoolean()) {
+    if (inFlight) {
       ask(heartbeat(), ApiKeys.BROKER_HEARTBEAT.latestVersion(), IGNORED);
     }
   }

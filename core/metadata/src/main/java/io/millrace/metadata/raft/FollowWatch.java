@@ -22,7 +22,7 @@ final class FollowWatch {
   private final ControllerFailures failures;
   private String loggedReasons = "";
   private long loggedNanos;
-  private volatile @Nullable Long heardNanos;
+  private @Nullable Long heardNanos;
   private volatile boolean lags;
 
   FollowWatch(Clock clock, ControllerFailures failures) {
@@ -68,12 +68,6 @@ final class FollowWatch {
 
   private boolean hasNewReasons(long now) {
     return now - loggedNanos >= MIN_REPEAT_NANOS && !failures.describe().equals(loggedReasons);
-  }
-
-  /// Any thread.
-  long silentNanos() {
-    Long heard = heardNanos;
-    return heard == null ? 0 : clock.nanos() - heard;
   }
 
   /// Any thread.

@@ -240,11 +240,6 @@ public final class RaftHost {
     return following.lags();
   }
 
-  /// The time since the last response of the quorum leader. Any thread.
-  public long leaderSilenceNanos() {
-    return following.silentNanos();
-  }
-
   /// Any thread.
   public Membership membership() {
     return membership;

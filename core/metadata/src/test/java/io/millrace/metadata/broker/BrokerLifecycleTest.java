@@ -46,8 +46,7 @@ class BrokerLifecycleTest {
               5,
               false),
           2000,
-          new Lease(Long.MAX_VALUE),
-          () -> false);
+          new Lease(Long.MAX_VALUE));
 
   @Test
   void waitsForAnImageBeforeItRegisters() {

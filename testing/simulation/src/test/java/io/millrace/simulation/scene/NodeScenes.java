@@ -62,8 +62,7 @@ public final class NodeScenes {
                 -1,
                 false),
             500,
-            new Lease(Long.MAX_VALUE),
-            () -> false);
+            new Lease(Long.MAX_VALUE));
     MetadataDelta delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
     MetadataProvenance provenance = new MetadataProvenance(EPOCH, 1, 0, true);
     broker.start();
