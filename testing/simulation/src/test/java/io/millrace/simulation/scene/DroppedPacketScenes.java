@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
-/// The network between three nodes drops packets without a reset. The timers
-/// are the defaults, so `replica.socket.timeout.ms` and `replica.lag.time.max.ms` are 30 s.
+/// The network between three nodes drops packets without a reset. The timers are the defaults, so
+/// `replica.socket.timeout.ms` and `replica.lag.time.max.ms` are 30 s.
 public final class DroppedPacketScenes {
   private static final int PARTITIONS = 6;
 
@@ -63,7 +63,8 @@ public final class DroppedPacketScenes {
     var stage = new SteadyCluster(2, 3, Map.of()).start();
     stage.serve(1, 30_000);
     stage.world.runFor(65 * SECOND);
-    var nodes = stage.cluster.nodes().stream().collect(partitioningBy(it -> stage.cluster.leads(it) > 0));
+    var nodes =
+        stage.cluster.nodes().stream().collect(partitioningBy(it -> stage.cluster.leads(it) > 0));
     for (SimulatedNode from : nodes.get(false)) {
       for (SimulatedNode to : nodes.get(false)) {
         stage.world.network().dropConnections(from.name(), to.name(), BROKER_PORT);
