@@ -131,7 +131,7 @@ final class Disasters {
   }
 
   /// Waits until each partition's local log begins later than before, and returns those offsets.
-  private static Map<TopicPartition, Long> awaitOffloaded(
+  static Map<TopicPartition, Long> awaitOffloaded(
       Cluster cluster, List<String> topics, Map<TopicPartition, Long> before) {
     return Wait.until(
         "segments leave the disks",

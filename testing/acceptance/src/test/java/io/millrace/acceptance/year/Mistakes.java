@@ -74,9 +74,18 @@ final class Mistakes {
     String topic = site.pick(NOT_COMPACTED);
     site.primary.run("config set topic %s segment.ms=5000", topic);
     withConsent(site, "loses-records", "config set topic " + topic + " cleanup.policy=compact");
-    awaitEntry(site, topic, "compaction");
+    boolean tiered = Setup.tieredTopics(site).contains(topic);
+    if (tiered) {
+      // Its compaction must wait, so the audit requires all records in the topic itself.
+      var ends = site.primary.offsets(List.of(topic), OffsetSpec.latest());
+      Disasters.awaitOffloaded(site.primary, List.of(topic), ends);
+    } else {
+      awaitEntry(site, topic, "compaction");
+    }
     site.primary.run("config set topic %s cleanup.policy=delete --accept loses-records", topic);
-    site.ledger.release(topic, restoreAsCopy(site, runbook, topic, "compaction")::contains);
+    if (!tiered) {
+      site.ledger.release(topic, restoreAsCopy(site, runbook, topic, "compaction")::contains);
+    }
   }
 
   static void resetOffsets(Site site, Runbook runbook) {
