@@ -47,7 +47,7 @@ class PreviousReleaseLinkTest {
     assertRefused("create old", "same tier.store");
 
     Linking.execute(mirror, "create old --exclude-settings remote.storage.enable");
-    mirror.awaitOutput("link status old", topic);
+    awaitFirstRecord(topic);
     assertRefused("reverse old", "a release before 0.3");
 
     try (var _ = startBroker()) {
@@ -73,7 +73,7 @@ class PreviousReleaseLinkTest {
     String topic = source.topic("orders", 1);
     assertThat(write(source, topic)).isZero();
     Linking.execute(mirror, "create old");
-    mirror.awaitOutput("link status old", topic);
+    awaitFirstRecord(topic);
 
     Linking.execute(mirror, "reverse old");
     assertThat(write(mirror.clients(), topic)).isOne();
@@ -82,6 +82,12 @@ class PreviousReleaseLinkTest {
     Linking.execute(old, "reverse old");
     assertThat(write(source, topic)).isEqualTo(2);
     Await.untilTrue("today's build mirrors", () -> mirror.clients().readAll(topic).size() == 3);
+  }
+
+  /// A switch is refused while the status lists the topic, but its first fetch is still to come.
+  private void awaitFirstRecord(String topic) {
+    mirror.awaitOutput("link status old", topic);
+    Await.untilTrue("the record is mirrored", () -> mirror.clients().readAll(topic).size() == 1);
   }
 
   private void assertRefused(String change, String reason) {
