@@ -174,14 +174,19 @@ final class ControlMutants {
             "time-outs do not follow the links",
             "SlowLinkScenes.theControllersElectALeaderAfterEachCrash",
             in("peer.RoundTrip", "longestNanos").returns(0L)),
+        SceneMutants.of(
+            "round trips are not measured",
+            "SlowLinkScenes.theControllersElectALeaderAfterEachCrash",
+            in("peer.RoundTrip", "answered").isEmpty()),
         Mutant.of(
-                "round trips are not measured",
+                "metadata fetches have a fixed, short timeout",
                 // Every metadata fetch of the slow node times out, so it falls behind.
                 """
                 scenario nodes=3 durability=page-cache seconds=20 workloads=idempotent faults=slow-link
                 step 0 at 1 east slow-link node=1 other=2 for=18 detail=400
                 """,
-                in("peer.RoundTrip", "answered").isEmpty())
+                in("peer.Patience", "fetchNanos").returns(0L),
+                in("peer.RoundTrip", "longestNanos").returns(0L))
             .caught(1, Mutant.TAKEN_FOR_DEAD),
         Mutant.of(
                 "an unclean restart stays in sync",
