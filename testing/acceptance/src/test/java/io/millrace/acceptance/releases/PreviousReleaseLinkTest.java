@@ -90,8 +90,13 @@ class PreviousReleaseLinkTest {
     Await.untilTrue("the record is mirrored", () -> mirror.clients().readAll(topic).size() == 1);
   }
 
+  /// The command can reach a broker without links, whose refusal names no nodes.
   private void assertRefused(String change, String reason) {
-    Program.Ended result = mirror.run("link " + change + " --execute");
+    Program.Ended result =
+        Await.until(
+            "a response from today's build",
+            () -> mirror.run("link " + change + " --execute"),
+            it -> !it.err().contains("does not support links"));
     assertThat(result.exitCode()).as(result.toString()).isIn(1, 2);
     assertThat(result.err()).contains(reason);
   }
