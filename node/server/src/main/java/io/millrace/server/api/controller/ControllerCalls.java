@@ -328,13 +328,22 @@ public final class ControllerCalls {
     }
     try {
       ConfigSizes.requireFit(body);
-      return call.apply(request, body, forwarded);
-    } catch (AuthorizerNotReadyException e) {
-      // It has just started, and leads before it has read the ACLs: the broker asks again.
-      return CompletableFuture.failedFuture(
-          new NotControllerException("The controller has not loaded the ACLs yet.", e));
+      return call.apply(request, body, forwarded).exceptionallyCompose(ControllerCalls::failed);
     } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
+      return failed(e);
     }
+  }
+
+  private static <T> CompletionStage<T> failed(Throwable failure) {
+    return CompletableFuture.failedFuture(
+        ErrorResponses.unwrap(failure) instanceof AuthorizerNotReadyException e
+            ? withoutAcls(e)
+            : failure);
+  }
+
+  /// A controller that has just started gets requests before it has read the ACLs. The broker must
+  /// ask again, but Kafka has no error code for that exception.
+  static NotControllerException withoutAcls(AuthorizerNotReadyException cause) {
+    return new NotControllerException("The controller has not loaded the ACLs yet.", cause);
   }
 }

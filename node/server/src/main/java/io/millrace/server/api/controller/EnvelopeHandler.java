@@ -7,6 +7,7 @@ import io.millrace.network.request.Responder;
 import io.millrace.security.Authorization;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -23,7 +24,11 @@ public record EnvelopeHandler(
 
   @Override
   public void handle(Request envelope, EnvelopeRequestData body, Responder out) {
-    authorization.requireOnCluster(envelope.caller(), AclOperation.CLUSTER_ACTION);
+    try {
+      authorization.requireOnCluster(envelope.caller(), AclOperation.CLUSTER_ACTION);
+    } catch (AuthorizerNotReadyException e) {
+      throw ControllerCalls.withoutAcls(e);
+    }
     Envelopes.Opened opened =
         Envelopes.open(envelope, body, calls.principalSerde(envelope.listenerName()));
     calls

@@ -10,6 +10,7 @@ import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.Request;
 import io.millrace.network.request.connection.ApiCaller;
 import io.millrace.security.Authorization;
+import io.millrace.security.Caller;
 import io.millrace.security.PrincipalBuilders;
 import io.millrace.server.api.Forwarder;
 import io.millrace.server.api.config.BrokerLoggers;
@@ -23,10 +24,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -34,6 +38,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -43,7 +48,7 @@ class ControllerForwarderTest {
   private final ApiCaller client = ApiCaller.ofBroker();
   private final FakeController controller = new FakeController();
   private final List<Runnable> unseen = new ArrayList<>();
-  private final ControllerCalls calls = calls();
+  private final ControllerCalls calls = calls(Authorization.ALLOW_ALL);
   private final ControllerForwarder forwarder = forwarder(new LocalRoute(calls, () -> 1));
 
   private ControllerForwarder forwarder(ControllerRoute route) {
@@ -51,7 +56,7 @@ class ControllerForwarderTest {
         () -> route, FakeClock.STOPPED, 1000, (_, then) -> unseen.add(then));
   }
 
-  private ControllerCalls calls() {
+  private ControllerCalls calls(Authorization authorization) {
     try {
       return new ControllerCalls(
           controller,
@@ -64,7 +69,7 @@ class ControllerForwarderTest {
           (_, _, _, onResponse) -> onResponse.accept(new DescribeQuorumResponseData()),
           FakeClock.STOPPED,
           ClientQuotas.usual(FakeClock.STOPPED),
-          Authorization.ALLOW_ALL,
+          authorization,
           () -> MetadataImage.EMPTY,
           new BrokerLoggers(1, Loggers.ofThisProcess()),
           NodeConfig.parse(Map.of()));
@@ -189,6 +194,43 @@ class ControllerForwarderTest {
 
     assertThat(answer)
         .isEqualTo(new EnvelopeResponseData().setErrorCode(Errors.NOT_CONTROLLER.code()));
+  }
+
+  @Test
+  void aControllerWithoutItsAclsTellsTheBrokerToRetry() {
+    Authorization loading =
+        new Authorization() {
+          @Override
+          public boolean allows(
+              Caller caller,
+              AclOperation operation,
+              ResourceType type,
+              String name,
+              Refusal refusal) {
+            throw new AuthorizerNotReadyException();
+          }
+
+          @Override
+          public boolean allowsOnAny(Caller caller, AclOperation operation, ResourceType type) {
+            throw new AuthorizerNotReadyException();
+          }
+        };
+    // A deletion is authorized only after the controller has resolved its names.
+    var body = new DeleteTopicsRequestData().setTopicNames(List.of("a"));
+    Request request = client.request(ApiKeys.DELETE_TOPICS, (short) 5);
+
+    for (Authorization ofBroker : List.of(Authorization.ALLOW_ALL, loading)) {
+      ApiMessage answer =
+          ApiCaller.ofController()
+              .ask(
+                  new EnvelopeHandler(calls(loading), ofBroker, () -> 1),
+                  ApiKeys.ENVELOPE,
+                  0,
+                  Envelopes.wrap(request, body, PrincipalBuilders.serde(Map.of())));
+
+      assertThat(((EnvelopeResponseData) answer).errorCode())
+          .isEqualTo(Errors.NOT_CONTROLLER.code());
+    }
   }
 
   @Test
