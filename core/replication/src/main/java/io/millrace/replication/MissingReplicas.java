@@ -173,6 +173,16 @@ public final class MissingReplicas {
     return placement.here() && !lossAccepted && !hasOtherLeader(partition);
   }
 
+  /// Runs `action` once the controller knows which logs are missing. A broker that is unfenced
+  /// earlier can be elected without its log, and the other missing replicas would then start empty.
+  public synchronized void whenReported(Runnable action) {
+    if (missing.isEmpty()) {
+      action.run();
+    } else {
+      placements.whenLossesReported(action);
+    }
+  }
+
   synchronized boolean contains(TopicIdPartition id) {
     return missing.containsKey(id);
   }

@@ -393,7 +393,7 @@ final class BrokerAssembly {
     if (quorum.image().cluster().brokers().size() > 1) {
       world.tidyUp();
     }
-    quorum.lifecycle().readyToUnfence();
+    partitions.missing().whenReported(quorum.lifecycle()::readyToUnfence);
   }
 
   /// On a worker. That it has registered again is no news to logs that are not open yet.

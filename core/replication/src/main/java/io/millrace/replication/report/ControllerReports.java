@@ -4,10 +4,12 @@ import io.millrace.metadata.controller.ControllerChannel;
 import io.millrace.metadata.controller.ControllerReply;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.EventLoop;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AssignReplicasToDirsRequestData;
@@ -33,6 +35,7 @@ public final class ControllerReports {
 
   private final IsrReports isr;
   private final Map<TopicIdPartition, Uuid> placed = new LinkedHashMap<>();
+  private final List<Runnable> onLossesReported = new ArrayList<>();
   private boolean reportingPlacement;
 
   public ControllerReports(
@@ -57,7 +60,19 @@ public final class ControllerReports {
     });
   }
 
+  /// Runs `action` once the controller has accepted every earlier report of a lost log. Any thread.
+  void whenLossesReported(Runnable action) {
+    loop.execute(() -> {
+      onLossesReported.add(action);
+      reportPlacement();
+    });
+  }
+
   private void reportPlacement() {
+    if (!onLossesReported.isEmpty() && !placed.containsValue(DirectoryId.LOST)) {
+      onLossesReported.forEach(Runnable::run);
+      onLossesReported.clear();
+    }
     if (reportingPlacement || placed.isEmpty()) {
       return;
     }

@@ -108,4 +108,9 @@ public final class PlacementReports {
   public void reportLost(TopicIdPartition replica) {
     reports.onPlaced(replica, DirectoryId.LOST);
   }
+
+  /// Runs `action` once the controller has accepted every earlier [#reportLost]. Any thread.
+  public void whenLossesReported(Runnable action) {
+    reports.whenLossesReported(action);
+  }
 }
