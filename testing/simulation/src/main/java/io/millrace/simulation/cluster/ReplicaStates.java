@@ -127,4 +127,14 @@ public final class ReplicaStates {
     }
     return null;
   }
+
+  /// Whether the leader has crashed since then, and that broker has the only other eligible
+  /// replica. Such a leader compares their logs before it leads.
+  public static boolean isAwaitedAfterCrash(
+      PartitionRegistration state, int broker, List<SimulatedNode> nodes, long sinceNanos) {
+    return Arrays.equals(state.elr, new int[] {broker})
+        && Arrays.equals(state.isr, new int[] {state.leader})
+        && nodes.stream()
+            .anyMatch(it -> it.id() == state.leader && it.hasRecoveredSince(sinceNanos));
+  }
 }

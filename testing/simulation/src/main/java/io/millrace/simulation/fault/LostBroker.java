@@ -3,6 +3,7 @@ package io.millrace.simulation.fault;
 import io.millrace.metadata.config.ReassignmentThrottles;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.cluster.ReplicaStates;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.Fault;
@@ -32,7 +33,8 @@ import org.apache.kafka.metadata.Replicas;
 /// Rules:
 /// 1. No repair starts while a rack is down.
 /// 2. Every partition regains its replicas within [#DEADLINE_NANOS] after the other faults end.
-/// 3. The returning broker keeps a moved replica while its partition lacks an in-sync replica.
+/// 3. The returning broker keeps a moved replica while its partition lacks an in-sync replica,
+///    unless it was seen to rejoin that partition before the move.
 /// 4. It then deletes it within the same time, unless it may be a last copy.
 final class LostBroker extends Incident {
   private static final long DEADLINE_NANOS = 60 * SECOND;
@@ -109,13 +111,18 @@ final class LostBroker extends Incident {
     steps.await("the fencing of " + second.name(), () -> cluster.fenced().contains(second.id()));
     steps.run(target::release);
     Set<String> seen = new TreeSet<>();
+    Set<String> rejoined = new TreeSet<>();
     observe(
         2 * COUNTDOWN_NANOS,
         () -> {
           Set<String> folders = movedFolders();
-          seen.addAll(folders);
+          folders.stream().filter(it -> !rejoined.contains(it)).forEach(seen::add);
           partitions()
               .forEach((id, state) -> {
+                if (Replicas.contains(state.isr, target.id())
+                    || Replicas.contains(state.addingReplicas, target.id())) {
+                  rejoined.add(id.toString());
+                }
                 if (Replicas.contains(
                         Replicas.copyWithout(state.replicas, state.addingReplicas), second.id())
                     && seen.contains(id.toString())
@@ -148,7 +155,8 @@ final class LostBroker extends Incident {
     if (!Replicas.contains(state.replicas, lost)) {
       return state.isr.length == state.replicas.length;
     }
-    if (state.leaderRecoveryState == LeaderRecoveryState.RECOVERING || isAwaited(state, lost)) {
+    if (state.leaderRecoveryState == LeaderRecoveryState.RECOVERING
+        || ReplicaStates.isAwaitedAfterCrash(state, lost, cluster.nodes(), beganNanos)) {
       // Further faults have left it as the only replica that may have all records.
       return true;
     }
@@ -159,14 +167,6 @@ final class LostBroker extends Incident {
     return state.addingReplicas.length + state.removingReplicas.length > 0
         && Arrays.stream(state.addingReplicas)
             .allMatch(it -> throttles.rate(id.partition(), it) == null);
-  }
-
-  /// A leader that has crashed compares its log with that of an eligible replica before it leads.
-  private boolean isAwaited(PartitionRegistration state, int lost) {
-    return Arrays.equals(state.elr, new int[] {lost})
-        && Arrays.equals(state.isr, new int[] {state.leader})
-        && cluster.nodes().stream()
-            .anyMatch(it -> it.id() == state.leader && it.hasRecoveredSince(beganNanos));
   }
 
   private void within(String description, BooleanSupplier condition) {

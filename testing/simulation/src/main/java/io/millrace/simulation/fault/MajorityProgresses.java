@@ -4,6 +4,7 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.state.PartitionStatus;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.InvariantBroken;
+import io.millrace.simulation.cluster.ReplicaStates;
 import io.millrace.simulation.cluster.SimulatedNode;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -26,7 +27,8 @@ import org.apache.kafka.metadata.Replicas;
 ///   start waits for all directories, as in Kafka.
 ///
 /// A partition may stay offline only if its last eligible replica is on the faulty node, and a
-/// healthy node has restarted too: an unclean registration ends eligibility (KIP-966).
+/// healthy node has restarted too: an unclean registration ends eligibility (KIP-966). A leader
+/// that has crashed also waits for that replica, if all others are only being added.
 final class MajorityProgresses {
   private static final long PERIOD_NANOS = 3_000_000_000L;
 
@@ -84,7 +86,8 @@ final class MajorityProgresses {
             image.topics().getPartition(partition.id().topicId(), partition.id().partition());
         if (state == null
             || Replicas.copyWithout(state.replicas, faulty.id()).length < 2
-            || mayStayOffline(state)) {
+            || mayStayOffline(state)
+            || awaitsComparison(state)) {
           continue;
         }
         TopicPartition id = partition.topicPartition();
@@ -113,6 +116,11 @@ final class MajorityProgresses {
     return state.isr.length == 0
         && Arrays.equals(state.elr, new int[] {faulty.id()})
         && !healthy.stream().allMatch(node -> node.hasServedSince(faultNanos));
+  }
+
+  private boolean awaitsComparison(PartitionRegistration state) {
+    return Replicas.copyWithout(state.replicas, state.addingReplicas).length == 2
+        && ReplicaStates.isAwaitedAfterCrash(state, faulty.id(), healthy, faultNanos);
   }
 
   private boolean hasHealthyLeader(TopicPartition id, PartitionRegistration state) {

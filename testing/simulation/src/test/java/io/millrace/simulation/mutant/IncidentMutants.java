@@ -27,6 +27,27 @@ final class IncidentMutants {
                 in("trash.feature.MovedReplicaChecks", "isReplicated").returns(true))
             .caught(1, Set.of("LostBroker")),
         Mutant.of(
+                "a crashed leader waits for a lost replica although another has reported",
+                """
+                scenario nodes=3 seconds=5 workloads=idempotent faults=permanent-crash,kill
+                step 0 at 1 east permanent-crash node=3 other=1 for=1 detail=0
+                step 1 at 3 east kill node=1 other=2 for=0.5 detail=0
+                step 2 at 3.01 east kill node=2 other=1 for=0.5 detail=0
+                """,
+                in("replication.partition.LogComparison", "hasEnoughReports").returns(false))
+            .caught(1, Set.of("MajorityProgresses")),
+        Mutant.of(
+                "a broker is elected before it has reported its missing logs",
+                """
+                scenario nodes=3 seconds=8 workloads=none faults=restore-metadata
+                topic events partitions=4
+                client idempotent events
+                step 0 at 1 east restore-metadata node=1 other=2 for=1.8 detail=0
+                step 1 at 4.5 east delete-topics topic=events
+                """,
+                in("replication.MissingReplicas", "whenReported").takes("isEmpty", true))
+            .caught(1, Mutant.STUCK),
+        Mutant.of(
                 "takes the end of any moved replica for uncommitted",
                 LAST_COPY,
                 in("trash.feature.MovedReplicaChecks", "isRestUncommitted").returns(true))
