@@ -88,8 +88,13 @@ final class IdleGroup extends Incident {
     commit();
     steps.run(() -> damaged.add(preferredCoordinator()));
     restart(damaged);
-    steps.run(() ->
-        log(UnreadableBatch.damage(damaged.getFirst(), OFFSETS + "-" + shard(), name, random)));
+    List<SimulatedNode> loaded = new ArrayList<>();
+    steps.run(() -> {
+      log(UnreadableBatch.damage(damaged.getFirst(), OFFSETS + "-" + shard(), name, random));
+      // Another fault may have elected it already. It would then not read the batch again.
+      damaged.stream().filter(it -> it.id() == registration(image()).leader).forEach(loaded::add);
+    });
+    restart(loaded);
     electPreferredCoordinator();
     check();
     steps.run(() -> damaged.getFirst().setDamaged(null));
