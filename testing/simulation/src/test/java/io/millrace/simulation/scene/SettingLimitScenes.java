@@ -41,7 +41,7 @@ public final class SettingLimitScenes {
   /// The same at their lowest value.
   private static final String HINDERS_WHEN_LOW =
       "max.message.bytes|message.max.bytes|socket.request.max.bytes|transaction.max.timeout.ms"
-          + "|broker.session.timeout.ms";
+          + "|broker.session.timeout.ms|(log.)?message.timestamp.before.max.ms";
 
   private final Map<Layout, Long> usualEvents = new EnumMap<>(Layout.class);
   private final List<String> failures = new ArrayList<>();
