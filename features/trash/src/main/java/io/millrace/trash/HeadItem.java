@@ -187,9 +187,8 @@ final class HeadItem {
       item = create(cause, before.withRange(before.start(), offset));
     }
     if (item != null) {
-      // The markers of removed transactions may lie anywhere in the log.
       long keepBelow =
-          log.producers().transactionalEnd() > before.start() ? log.logEndOffset() : offset;
+          log.producers().transactionalEnd() > before.start() ? endOfMarkers(offset) : offset;
       update(
           item,
           note ->
@@ -198,6 +197,15 @@ final class HeadItem {
                       Math.max(keepBelow, note.keepBelow()))
                   .withRemoval(offset, log.nowMs(), trash.rules().retentionMs()));
     }
+  }
+
+  /// The markers of the transactions below an offset may lie anywhere in the log, or follow later.
+  private long endOfMarkers(long offset) {
+    // The log reports an earlier transaction at its start offset.
+    long unstable = log.producers().firstUnstableOffset();
+    return unstable >= 0 && unstable <= Math.max(offset, log.logStartOffset())
+        ? TrashNote.AWAITS_MARKERS
+        : log.logEndOffset();
   }
 
   /// @return null if the disk is full
@@ -281,6 +289,11 @@ final class HeadItem {
   }
 
   private void keepIfNeeded(TrashItem item, long endOffset) throws IOException {
+    long markersEnd = endOfMarkers(item.note().extent().committed());
+    if (item.note().keepBelow() == TrashNote.AWAITS_MARKERS
+        && markersEnd != TrashNote.AWAITS_MARKERS) {
+      update(item, note -> note.with(note.extent(), markersEnd));
+    }
     if (item.note().extent().end() < Math.min(endOffset, item.note().keepBelow())) {
       keep(item, endOffset);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param inSync whether the replica was in the ISR; for a staged log, whether it is complete
 /// @param keepBelow segments below this offset join the item as they leave the live log; [#CLOSED]
-///   if no live log continues the item
+///   if no live log continues the item, and [#AWAITS_MARKERS] while a removed transaction is open
 /// @param removals for each time, the offset below which records had been removed
 /// @param skippedOffsets the number of records that the leader compacted before this replica
 ///   fetched them, plus an upper bound of those that only an evicted item or a lost file had
@@ -35,6 +35,7 @@ public record TrashNote(
 
   static final String FILE = "trash-note";
   static final long CLOSED = -1;
+  static final long AWAITS_MARKERS = Long.MAX_VALUE;
 
   private static final long ERASED_MS = -1;
 
