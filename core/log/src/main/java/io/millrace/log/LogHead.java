@@ -34,9 +34,9 @@ public final class LogHead {
 
   /// Reads the evidence of deletions, before recovery changes it. The checkpoint is not enough: it
   /// lags behind retention, and Kafka omits a start offset at a segment boundary.
-  void load(Set<String> names, long checkpointedStart, FolderCleanup cleanup) throws IOException {
+  void load(Set<String> names, LogOpenState stored, FolderCleanup cleanup) throws IOException {
     marked = names.contains(MARKER);
-    deletedBelow = Math.max(checkpointedStart, log.snapshots.latestSpare());
+    deletedBelow = Math.max(stored.logStartOffset(), log.snapshots.latestSpare());
     if (log.config().tier().enabled() && !log.segments.isEmpty()) {
       findOrphanedIndexes(names, cleanup);
     }
@@ -47,9 +47,11 @@ public final class LogHead {
       return;
     }
     long first = log.segments.first().baseOffset();
+    // Compaction marks the segments that it replaces as deleted too.
+    boolean neverCompacted = !log.config().compact() && stored.compactedBelow() == 0;
     if (log.inventory.listedStart() >= 0) {
       onDeletedBelow(log.inventory.listedStart());
-    } else if (log.config().delete() && cleanup.lastDeletedSegmentBelow(first) >= 0) {
+    } else if (neverCompacted && cleanup.lastDeletedSegmentBelow(first) >= 0) {
       onDeletedBelow(first);
     } else {
       onDeletedBelow(log.epochs().earliestStartOffset());

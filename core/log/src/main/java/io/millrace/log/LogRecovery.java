@@ -83,7 +83,7 @@ final class LogRecovery {
     log.folder.readTopicId(stored, names.contains(LogFiles.PARTITION_METADATA), reports);
     readEpochs(names.contains(LogFiles.LEADER_EPOCHS));
     openSegments(names);
-    head.load(names, stored.logStartOffset(), cleanup);
+    head.load(names, stored, cleanup);
     if (log.segments.isEmpty()) {
       long deletedBelow =
           log.config().tier().enabled() ? 0 : Math.max(0, log.snapshots.latestSpare());
