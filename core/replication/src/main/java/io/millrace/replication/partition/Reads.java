@@ -70,7 +70,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
         result.nextOffset = result.readOffset;
       }
       if (result.diverging == null && !request.offsetsOnly && !mustWait(request, result)) {
-        result.endOffset = limit(request, result);
+        result.endOffset = Math.min(limit(request, result), readLimit(request));
         records(request, result.endOffset, result);
       }
       effects.end();
@@ -132,7 +132,15 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
           ? Errors.UNKNOWN_LEADER_EPOCH
           : Errors.NOT_LEADER_OR_FOLLOWER;
     }
-    return error;
+    return error == Errors.NONE && request.fetchOffset >= readLimit(request)
+        ? Errors.NOT_LEADER_OR_FOLLOWER
+        : error;
+  }
+
+  private long readLimit(ReadRequest request) {
+    return readsCopy(request) && request.isolation != ReadRequest.Isolation.LOG_END
+        ? replica.history().readLimit(replica.view())
+        : Long.MAX_VALUE;
   }
 
   /// Whether the reader's last epoch ended in this log as it did in the reader's (KIP-595).

@@ -42,6 +42,11 @@ public interface HistoryRules {
     return Long.MAX_VALUE;
   }
 
+  /// Consumers get no records from this offset on, because the leader is about to truncate them.
+  default long readLimit(GuardedReplica replica) {
+    return Long.MAX_VALUE;
+  }
+
   /// Records from this offset on are not compacted.
   default long compactionLimit(GuardedReplica replica) {
     return Long.MAX_VALUE;

@@ -141,9 +141,10 @@ public final class MirrorLeaders {
             decision,
             tail,
             _ ->
-                tails
-                    .rewindGroups(local, offset)
-                    .thenCompose(_ -> tails.cut(local, new CutPoint.LeaderEndsBelow(end, offset))))
+                tails.rewindGroupsThen(
+                    local,
+                    offset,
+                    () -> tails.cut(local, new CutPoint.LeaderEndsBelow(end, offset))))
         : completedFuture(null);
   }
 

@@ -314,13 +314,17 @@ final class MirrorRepair {
   /// @param validEnd the end of the records that the source may have too
   private CompletableFuture<Void> cutAt(long offset, long unread, long validEnd, long sourceStart) {
     long kept = Math.max(endAfterCut(offset), sourceStart);
-    return saver
-        .rewindGroups(local, Math.clamp(unread, sourceStart, kept))
-        .thenCompose(_ ->
-            (local.mayLeaveOnlyRemote(offset) ? sourceStart : kept) < validEnd
-                ? startRecopy(validEnd)
-                : completedFuture(null))
-        .thenCompose(_ -> cut(new CutPoint.LeaderEndsBelow(log.endOffset(), offset)));
+    return saver.rewindGroupsThen(
+        local,
+        Math.clamp(unread, sourceStart, kept),
+        () -> {
+          CompletableFuture<?> recorded =
+              (local.mayLeaveOnlyRemote(offset) ? sourceStart : kept) < validEnd
+                  ? startRecopy(validEnd)
+                  : completedFuture(null);
+          return recorded.thenCompose(
+              _ -> cut(new CutPoint.LeaderEndsBelow(log.endOffset(), offset)));
+        });
   }
 
   private CompletableFuture<?> startRecopy(long reached) {

@@ -43,6 +43,12 @@ record LinkedHistory(LinkLimits limits) implements HistoryRules {
   }
 
   @Override
+  public long readLimit(GuardedReplica replica) {
+    ReplicaLinkState state = ReplicaLinkState.of(replica);
+    return state.readLimitEpoch == replica.leaderEpoch() ? state.readLimit : Long.MAX_VALUE;
+  }
+
+  @Override
   public long compactionLimit(GuardedReplica replica) {
     return limits.isMirror() ? ReplicaLinkState.of(replica).confirmedBelow : Long.MAX_VALUE;
   }

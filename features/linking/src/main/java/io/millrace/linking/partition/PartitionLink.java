@@ -223,6 +223,18 @@ public record PartitionLink(Partition partition) {
     });
   }
 
+  /// Hides a mirror's records from this offset on from consumers, during this leader epoch.
+  public void limitReads(int leaderEpoch, long offset) {
+    partition.inspect(replica -> {
+      if (replica.leaderEpoch() == leaderEpoch) {
+        ReplicaLinkState state = ReplicaLinkState.of(replica);
+        state.readLimit = offset;
+        state.readLimitEpoch = leaderEpoch;
+      }
+      return this;
+    });
+  }
+
   /// For leaders and followers.
   public void leaseUntil(long nanos) {
     partition.inspect(replica -> ReplicaLinkState.of(replica).leaseEndNanos = nanos);

@@ -10,6 +10,11 @@ final class ReplicaLinkState {
   /// The source has confirmed a mirror's compaction settings for the records below this offset.
   long confirmedBelow;
 
+  /// See [PartitionLink#limitReads]. It holds only in `readLimitEpoch`.
+  long readLimit = Long.MAX_VALUE;
+
+  int readLimitEpoch = -1;
+
   /// A bound of the switch offset that is known to follow a gap, so that periodic calls do not read
   /// the log again.
   long boundAfterGap = -1;

@@ -127,6 +127,18 @@ public final class SideTopicSaver {
             local.partition().topicPartition(), local.position().leaderEpoch(), offset));
   }
 
+  /// As [#rewindGroups], followed by the cut. Meanwhile the records from the offset on are hidden,
+  /// because a rewound group would read them again, and commit an offset beyond the cut.
+  public CompletableFuture<Void> rewindGroupsThen(
+      LocalLog local, long offset, Supplier<CompletableFuture<Void>> cut) {
+    var link = new PartitionLink(local.partition());
+    int leaderEpoch = local.position().leaderEpoch();
+    link.limitReads(leaderEpoch, offset);
+    return rewindGroups(local, offset)
+        .thenCompose(_ -> cut.get())
+        .whenComplete((_, _) -> link.limitReads(leaderEpoch, Long.MAX_VALUE));
+  }
+
   /// Truncates without saving, and starts the next leader epoch. Fails if the side topic has lost
   /// records of the preceding save.
   public CompletableFuture<Void> cut(LocalLog local, CutPoint point) {

@@ -175,6 +175,10 @@ final class LinkMutants {
             "MirrorGuardScenes.healingRewindsAllGroupsOnceDespiteCrashes",
             in("linking.sync.OffsetRewinder", "lowered").takes("hasNext", false)),
         scene(
+            "a rewound group reads the diverged tail again",
+            "MirrorGuardScenes.aRewoundGroupDoesNotReadTheTailAgain",
+            in(HISTORY, "readLimit").returns(Long.MAX_VALUE)),
+        scene(
             "group offsets overwrite a live group",
             OFFSETS,
             in("linking.owner.Ownership", "isCopied").returns(true)),

@@ -8,11 +8,18 @@ import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkSpec;
 import io.millrace.linking.tail.SideTopicSaver;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.ReadRequest;
+import io.millrace.replication.partition.ReadResult;
 import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.program.Step;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 
 /// Clients' changes to a mirror, and group offsets in a truncated mirror.
 public final class MirrorGuardScenes {
@@ -94,6 +101,39 @@ public final class MirrorGuardScenes {
         .map(SiteMember::commit)
         .containsExactly(Errors.UNKNOWN_MEMBER_ID, Errors.UNKNOWN_MEMBER_ID, Errors.NONE);
     assertThat(members).map(it -> east.committed(it.group())).containsOnly(1L);
+  }
+
+  public static void aRewoundGroupDoesNotReadTheTailAgain() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    diverge(pair);
+    east.commit("view", ORDERS, 3);
+    Partition orders = pair.east.leaderReplica(ORDERS);
+    int shard = Utils.abs("view".hashCode()) % 3;
+    Partition offsets =
+        pair.east.leaderReplica(new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, shard));
+    long beforeRewind = offsets.logEndOffset();
+
+    pair.clusters.heal();
+    pair.clusters.world.runUntil(() -> offsets.logEndOffset() > beforeRewind, 30 * Step.SECOND);
+
+    assertThat(orders.logEndOffset()).as("not truncated yet").isEqualTo(3);
+    assertThat(readableBytes(orders, 0)).isPositive();
+    assertThat(readableBytes(orders, 1)).isZero();
+    pair.awaitEqual(ORDERS);
+    assertThat(east.committed("view")).isEqualTo(1);
+  }
+
+  /// A request over the network would arrive after the truncation.
+  private static int readableBytes(Partition partition, long offset) {
+    var request = new ReadRequest();
+    request.fetchOffset = offset;
+    request.maxBytes = 1 << 20;
+    var result = new ReadResult();
+    partition.read(request, result);
+    int bytes = result.bytes();
+    result.release();
+    return bytes;
   }
 
   public static void aReportIsIncompleteWhileTheFormerPrimaryHasNoLink() {
