@@ -1,6 +1,7 @@
 package io.millrace.simulation.model;
 
 import io.millrace.admin.link.LinkPlan;
+import io.millrace.admin.link.LinkState;
 import io.millrace.admin.plan.Risk;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
@@ -52,6 +53,15 @@ public final class Attempt {
     this.atPrimary = atPrimary;
     this.plan = plan;
     this.safeBeforeNanos = safeBeforeNanos;
+  }
+
+  /// Whether a mirror in this epoch has followed the command. A switch that is repeated at the
+  /// primary starts no epoch.
+  boolean isFollowedIn(int epoch) {
+    return plan != null
+        && (isSwitch() && plan.from() instanceof LinkState from && from.claimsPrimary()
+            ? epoch >= plan.epoch()
+            : epoch > plan.epoch());
   }
 
   /// @param expected the number of clusters that must follow the switch

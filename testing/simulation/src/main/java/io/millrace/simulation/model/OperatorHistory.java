@@ -126,11 +126,10 @@ public final class OperatorHistory {
             topology == Topology.MESH ? cluster : link.link().name(), safeNanos, Math::max);
       }
       for (Attempt attempt : attempts) {
-        if (attempt.plan != null
-            && attempt.has("link", link.link().name())
+        if (attempt.has("link", link.link().name())
             && !attempt.isAt(cluster)
             && link.state() == LinkState.MIRRORING
-            && link.epoch() > attempt.plan.epoch()) {
+            && attempt.isFollowedIn(link.epoch())) {
           attempt.onMirroring(
               cluster, safeNanos, nanos.getAsLong(), topology == Topology.MESH ? edges.size() : 1);
         }
