@@ -154,7 +154,7 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
     Map<TopicPartition, ClusterView.Contents> logs = new TreeMap<>(Requests.BY_NAME);
     for (var topic : topics(MetadataRequest.Builder.allTopics())) {
       if ((topic.name().contains(Program.SharedTopic.RESTORED) || undeleted.contains(topic.name()))
-          && program.topicNames().stream().anyMatch(topic.name()::contains)) {
+          && program.owns(topic.name())) {
         for (var state : topic.partitions()) {
           var partition = new TopicPartition(topic.name(), state.partitionIndex());
           if (state.isrNodes().size() < state.replicaNodes().size()) {

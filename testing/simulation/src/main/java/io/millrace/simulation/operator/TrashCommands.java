@@ -73,7 +73,7 @@ final class TrashCommands {
       if (!entry.isGroup()
           && wanted.test(entry)
           && !existing.contains(target)
-          && program.topicNames().stream().anyMatch(entry.name()::contains)) {
+          && program.owns(entry.name())) {
         try {
           site.apply(
               TrashOperations.RESTORE,

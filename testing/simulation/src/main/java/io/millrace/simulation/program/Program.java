@@ -129,6 +129,11 @@ public record Program(
     return topics.stream().map(SharedTopic::name).toList();
   }
 
+  /// Whether the topic is one of this program's, or its mirror, side topic or restored copy.
+  public boolean owns(String topic) {
+    return topicNames().stream().anyMatch(Topology.sharedName(topic)::startsWith);
+  }
+
   public boolean has(String action) {
     return steps.stream().anyMatch(step -> step.action().equals(action));
   }
