@@ -126,7 +126,10 @@ public final class SizeCommand implements Callable<Integer> {
       line("  messages per produce request: %,.2f", sizing.messagesPerRequest());
     }
     if (workload.isCheckout()) {
-      line("  transactions per second: %,.0f", workload.transactionsPerSecond());
+      double perSecond = workload.transactionsPerSecond();
+      line(
+          "  transactions per second: %,.0f; each worker must commit within %,.1f ms",
+          perSecond, 1e3 * workload.workers / perSecond);
     }
     if (sizing.tiered()) {
       line("  object store: %s", ByteCount.text((long) sizing.storeBytes()));

@@ -125,6 +125,13 @@ class SizeCommandTest {
         .isGreaterThan(2 * checkout("--orders-per-minute 6000000").path("nodes").asInt());
   }
 
+  @Test
+  void aCheckoutStatesTheTimeThatAWorkerHasForACommit() {
+    String command = "size --orders-per-minute 600000 --workers 2 --commit-interval 0";
+
+    assertThat(CommandRun.of(command.split(" ")).out()).contains("must commit within 0.2 ms");
+  }
+
   private static JsonNode checkout(String options) throws IOException {
     String command =
         "size --json --message-bytes 250 --readers 1 --producers 1 --retention-days 1 ";
