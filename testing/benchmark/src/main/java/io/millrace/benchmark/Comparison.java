@@ -18,7 +18,9 @@ import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -36,7 +38,10 @@ final class Comparison {
   private static final int PERCENT = 100;
 
   /// The floor has little code to compile.
-  private static final int FLOOR_WARM_UP_SECONDS = 10;
+  private static final int FLOOR_WARM_UP_SECONDS = 15;
+
+  /// Within one round. Such a run ends early, so it costs less than a noisy one.
+  private static final int MAX_COLD_RUNS = 4;
 
   private static final Set<Metric> HEADLINE =
       EnumSet.of(
@@ -57,6 +62,7 @@ final class Comparison {
   private final Options options;
   private final Scale scale;
   private final int runs;
+  private final Map<String, Report.Row> results = new HashMap<>();
 
   Comparison(Field field, Options options) {
     this.field = field;
@@ -66,24 +72,93 @@ final class Comparison {
   }
 
   Report run(List<RowSpec> rows) throws IOException {
-    List<Report.Row> complete = completeRows();
-    List<Report.Row> results = new ArrayList<>();
+    for (Report.Row stored : completeRows()) {
+      System.err.printf("bench: %-13s is published; --rows repeats it%n", stored.name());
+      results.put(stored.name(), stored);
+    }
     for (RowSpec row : rows) {
-      var stored = complete.stream().filter(it -> it.name().equals(row.name())).findAny();
-      if (stored.isPresent()) {
-        System.err.printf("bench: %-13s is published; --rows repeats it%n", row.name());
-        results.add(stored.get());
+      if (results.containsKey(row.name())) {
         continue;
       }
-      results.add(run(row));
-      if (options.publish != null) {
-        Publication.update(options.publish, report(List.of(results.getLast())));
+      List<RowSpec> series = seriesOf(row, rows);
+      if (series.isEmpty()) {
+        store(run(row));
+      } else {
+        runSeries(series);
       }
     }
     for (RowSpec row : rows) {
       row.runner().afterAll();
     }
-    return report(results);
+    return report(
+        rows.stream().map(row -> Objects.requireNonNull(results.get(row.name()))).toList());
+  }
+
+  /// Publishes the row if every broker has run it.
+  private void store(Report.Row row) throws IOException {
+    results.put(row.name(), row);
+    if (options.publish != null && row.logs().size() == field.brokers().size()) {
+      Publication.update(options.publish, report(List.of(row)));
+    }
+  }
+
+  /// The remaining rows of this row's series, if it runs in one.
+  private List<RowSpec> seriesOf(RowSpec row, List<RowSpec> rows) {
+    if (options.publish == null || field.hasTwoBuilds()) {
+      return List.of();
+    }
+    return RowSet.SERIES.stream()
+        .filter(names -> names.contains(row.name()))
+        .flatMap(List::stream)
+        .filter(name -> !results.containsKey(name))
+        .flatMap(name -> rows.stream().filter(it -> it.name().equals(name)))
+        .toList();
+  }
+
+  /// The floor follows the first broker, under whose load the clients have compiled their code. It
+  /// has little to compile itself, so it gets new nodes for each row.
+  private void runSeries(List<RowSpec> series) throws IOException {
+    List<BrokerUnderTest> brokers = field.brokers();
+    runOnOneCluster(series, brokers.getFirst());
+    for (RowSpec row : series.stream().filter(this::hasFloor).toList()) {
+      try (BrokerUnderTest floor = field.floor()) {
+        Report.Row before = Objects.requireNonNull(results.get(row.name()));
+        RunLog log = run(row, List.of(floor)).getFirst();
+        store(new Report.Row(row.name(), row.title(), before.logs(), log));
+      }
+    }
+    for (BrokerUnderTest broker : brokers.subList(1, brokers.size())) {
+      runOnOneCluster(series, broker);
+    }
+  }
+
+  /// A failure may have damaged the cluster, so the remaining rows get a new one.
+  private void runOnOneCluster(List<RowSpec> rows, BrokerUnderTest broker) throws IOException {
+    Trial host = new Trial("series", broker, scale, false);
+    int done = 0;
+    for (boolean isSound = true; isSound && done < rows.size(); done++) {
+      RowSpec row = rows.get(done);
+      Seat seat = new Seat(row, broker);
+      attempt(
+          row,
+          List.of(seat),
+          () -> {
+            if (!host.hasCluster()) {
+              host.start(Objects.requireNonNull(row.nodes()));
+            }
+            seat.trial.use(host.cluster());
+          });
+      play(row, List.of(seat));
+      Report.Row before = results.get(row.name());
+      List<RunLog> logs = new ArrayList<>(before == null ? List.of() : before.logs());
+      logs.add(seat.log);
+      store(new Report.Row(row.name(), row.title(), logs, before == null ? null : before.floor()));
+      isSound = !seat.hasFailed();
+    }
+    close(host);
+    if (done < rows.size()) {
+      runOnOneCluster(rows.subList(done, rows.size()), broker);
+    }
   }
 
   /// Those of an earlier run of this publication.
@@ -96,15 +171,15 @@ final class Comparison {
         .rows(true);
   }
 
-  private Report report(List<Report.Row> results) {
+  private Report report(List<Report.Row> rows) {
     return new Report(
         Conditions.of(field.brokers(), options, runs),
         field.brokers().stream().map(BrokerUnderTest::name).toList(),
-        results);
+        rows);
   }
 
   private Report.Row run(RowSpec row) throws IOException {
-    if (!row.has(Trait.FLOOR) || options.noFloor || options.checksRelease() || alternates(row)) {
+    if (!hasFloor(row)) {
       return new Report.Row(row.name(), row.title(), run(row, field.brokers()));
     }
     try (BrokerUnderTest floor = field.floor()) {
@@ -129,6 +204,10 @@ final class Comparison {
       }
     }
     return seats.stream().map(seat -> seat.log).toList();
+  }
+
+  private boolean hasFloor(RowSpec row) {
+    return row.has(Trait.FLOOR) && !options.noFloor && !options.checksRelease() && !alternates(row);
   }
 
   /// Whether two builds take turns in the row.
@@ -169,7 +248,7 @@ final class Comparison {
     prepare(row, seats);
     for (Seat seat : row.has(Trait.NO_WARM_UP) ? List.<Seat>of() : seats) {
       boolean isFloor = !field.brokers().contains(seat.trial.product());
-      int seconds = options.maxWarmUpSeconds(row.name(), seat.trial.isKafka());
+      int seconds = options.maxWarmUpSeconds(seat.trial.isKafka());
       var warmUp = new WarmUp(isFloor ? Math.min(seconds, FLOOR_WARM_UP_SECONDS) : seconds);
       attempt(row, List.of(seat), () -> warmUp.run(seat.runner(), seat.trial));
     }
@@ -195,11 +274,15 @@ final class Comparison {
     }
     for (Seat seat : seats) {
       stage(row, seat.trial.product());
-      try {
-        seat.trial.close();
-      } catch (LoadException e) {
-        seat.trial.note("left something behind: " + e.getCause());
-      }
+      close(seat.trial);
+    }
+  }
+
+  private static void close(Trial trial) {
+    try {
+      trial.close();
+    } catch (LoadException e) {
+      trial.note("left something behind: " + e.getCause());
     }
   }
 
@@ -210,16 +293,23 @@ final class Comparison {
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       Executor executor = field.hasTwoBuilds() && !row.has(Trait.ALONE) ? threads : Runnable::run;
       for (Seat seat : seats) {
-        executor.execute(() ->
-            attempt(row, List.of(seat), () -> seat.runner = row.runner().prepare(seat.trial)));
+        executor.execute(
+            () -> attempt(row, List.of(seat), () -> seat.runner = row.prepare(seat.trial)));
       }
     }
   }
 
   private void measure(RowSpec row, Seat seat, String round) throws IOException {
-    seat.trial.settle();
-    try (Trial run = seat.trial.nested()) {
-      note(row, seat, seat.runner().run(run), round);
+    for (int cold = 0; cold < MAX_COLD_RUNS; cold++) {
+      seat.trial.settle();
+      try (Trial run = seat.trial.nested()) {
+        Measurement measured = seat.runner().run(run);
+        if (!run.isColdKafka(measured)) {
+          note(row, seat, measured, round);
+          return;
+        }
+        run.note("run " + round + ": JIT compilation has not settled; it does not count");
+      }
     }
   }
 
@@ -275,10 +365,6 @@ final class Comparison {
   }
 
   private void note(RowSpec row, Seat seat, Measurement run, String round) {
-    if (seat.trial.isColdKafka(run)) {
-      seat.trial.note("run " + round + ": JIT compilation has not settled; it does not count");
-      return;
-    }
     seat.log.add(run);
     StringBuilder text = new StringBuilder();
     run.values()

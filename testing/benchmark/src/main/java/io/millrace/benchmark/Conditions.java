@@ -65,8 +65,8 @@ final class Conditions {
     conditions.put(
         "defaults",
         overrides.isEmpty() ? "as shipped" : "changed by " + String.join(", ", overrides));
-    int seconds = options.maxWarmUpSeconds("", false);
-    int kafkaSeconds = options.maxWarmUpSeconds("", true);
+    int seconds = options.maxWarmUpSeconds(false);
+    int kafkaSeconds = options.maxWarmUpSeconds(true);
     conditions.put(
         "warm_up",
         "until JIT compilation settles, with no new run after %d s%s"

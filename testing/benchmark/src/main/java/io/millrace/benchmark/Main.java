@@ -214,21 +214,22 @@ public final class Main implements Callable<Integer> {
             spec.commandLine(), "no row begins with '" + name + "'; --list shows the rows");
       }
     }
+    List<String> names = all.stream().map(RowSpec::name).toList();
     // A publication may be interrupted, so it begins at the top of its table.
     List<String> first =
         options.publish == null ? List.of() : RowSet.PUBLISHED.rowNames().reversed();
     return all.stream()
-        .filter(this::isChosen)
+        .filter(row -> isChosen(row, names))
         .sorted(Comparator.comparingInt(row -> -first.indexOf(row.name())))
         .toList();
   }
 
-  private boolean isChosen(RowSpec row) {
+  private boolean isChosen(RowSpec row, List<String> names) {
     if (options.sets.stream().anyMatch(set -> set.rowNames().contains(row.name()))) {
       return true;
     }
     return options.rows.isEmpty() && options.sets.isEmpty()
         ? options.list || !row.has(Trait.BY_NAME)
-        : options.rows.stream().anyMatch(name -> row.name().startsWith(name));
+        : options.namesRow(row.name(), names);
   }
 }

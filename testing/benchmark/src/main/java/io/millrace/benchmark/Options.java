@@ -12,11 +12,8 @@ public final class Options {
   private static final int QUICK_RUNS = 2;
   private static final int MAX_WARM_UP_SECONDS = 150;
   private static final int CHECK_WARM_UP_SECONDS = 70;
-  private static final int PUBLISHED_WARM_UP_SECONDS = 120;
+  private static final int PUBLISHED_WARM_UP_SECONDS = 90;
   private static final int PUBLISHED_KAFKA_WARM_UP_SECONDS = 300;
-
-  /// After a kill, time-outs decide, and the node starts cold in any case.
-  private static final int PUBLISHED_KILL_WARM_UP_SECONDS = 60;
 
   private static final int CHECKED_STARTS = 7;
 
@@ -62,7 +59,7 @@ public final class Options {
       paramLabel = "SECONDS",
       description =
           "Longest wait for JIT compilation to settle (default: 150; 70 for"
-              + " --check without a file; with --publish 120, and 300 for Kafka; one run with --quick).")
+              + " --check without a file; with --publish 90, and 300 for Kafka; one run with --quick).")
   @Nullable Integer maxWarmUp;
 
   @Option(
@@ -174,20 +171,23 @@ public final class Options {
     return (publish == null ? 2 : 3) * wanted;
   }
 
+  /// Whether `--rows` selects this row. A row's full name is not taken as a prefix.
+  boolean namesRow(String row, List<String> all) {
+    return rows.stream()
+        .anyMatch(name -> all.contains(name) ? row.equals(name) : row.startsWith(name));
+  }
+
   /// Whether `--check` has no file.
   boolean checksRelease() {
     return check != null && check.toString().isEmpty();
   }
 
-  int maxWarmUpSeconds(String row, boolean isKafka) {
+  int maxWarmUpSeconds(boolean isKafka) {
     if (maxWarmUp != null || quick) {
       return maxWarmUp != null ? maxWarmUp : 0;
     }
     if (publish == null) {
       return checksRelease() ? CHECK_WARM_UP_SECONDS : MAX_WARM_UP_SECONDS;
-    }
-    if (row.endsWith("-kill")) {
-      return PUBLISHED_KILL_WARM_UP_SECONDS;
     }
     return isKafka ? PUBLISHED_KAFKA_WARM_UP_SECONDS : PUBLISHED_WARM_UP_SECONDS;
   }

@@ -12,6 +12,14 @@ enum RowSet {
   TARGETS,
   SIZING;
 
+  /// The published rows that run on one cluster, in this order, so that a broker compiles its code
+  /// once. Internal topics and faults come last, because they would affect the later rows.
+  static final List<List<String>> SERIES =
+      List.of(
+          List.of(
+              "fleet", "million", "replicated-bulk", "checkout", "checkout-each", "checkout-kill"),
+          List.of("production", "rolling-restart-production"));
+
   List<String> rowNames() {
     return switch (this) {
       case PUBLISHED -> Stream.of(PublishedRow.values()).map(PublishedRow::rowName).toList();

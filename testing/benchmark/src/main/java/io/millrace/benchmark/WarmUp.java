@@ -1,17 +1,25 @@
 package io.millrace.benchmark;
 
+import io.millrace.benchmark.broker.Command;
+import io.millrace.benchmark.proc.ProcStat;
+import io.millrace.benchmark.proc.ThreadCpu;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Decides when a broker is warm: after two consecutive runs in which its JIT compilers and those
 /// of the load generator were nearly idle. One run could fall between two bursts of compilation.
 final class WarmUp {
   private static final int SETTLED_RUNS = 2;
   private static final double CLIENT_COMPILER_CORES = 0.05;
+  private static final int COMPILER_NICE_STEPS = 10;
 
   private final double maxSeconds;
   private double elapsedSeconds;
@@ -35,8 +43,36 @@ final class WarmUp {
     return settledRuns < SETTLED_RUNS && elapsedSeconds < maxSeconds;
   }
 
-  /// Runs the row at least once.
+  /// Runs the row at least once. In a publication the compilers have a higher priority meanwhile:
+  /// beside the many threads of a saturated broker, they would get only a fifth of the CPU.
   void run(Runner runner, Trial trial) throws IOException {
+    if (!trial.isPublished()) {
+      repeat(runner, trial);
+      return;
+    }
+    int nice = ProcStat.nice(Files.readString(Path.of("/proc/self/stat")));
+    reniceCompilers(trial, nice - COMPILER_NICE_STEPS);
+    try {
+      repeat(runner, trial);
+    } finally {
+      reniceCompilers(trial, nice);
+    }
+  }
+
+  private static void reniceCompilers(Trial trial, int nice) {
+    List<Long> pids = new ArrayList<>(trial.pids());
+    pids.add(ProcessHandle.current().pid());
+    List<String> command =
+        new ArrayList<>(List.of("renice", "--priority", Integer.toString(nice), "-p"));
+    ThreadCpu.compilersOf(pids).forEach(thread -> command.add(thread.toString()));
+    try {
+      Command.run(command, Path.of("/"));
+    } catch (IOException _) {
+      trial.note("the priority of a JIT compiler thread is unchanged; raising it needs root");
+    }
+  }
+
+  private void repeat(Runner runner, Trial trial) throws IOException {
     var compiler = ManagementFactory.getCompilationMXBean();
     for (boolean more = true; more; ) {
       long startNanos = System.nanoTime();

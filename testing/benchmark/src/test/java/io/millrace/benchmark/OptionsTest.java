@@ -27,11 +27,19 @@ class OptionsTest {
   void aPublicationGivesKafkaMoreTimeAndRepeatsMoreRuns() {
     Options publishing = options("--publish", "dir");
 
-    assertThat(publishing.maxWarmUpSeconds("fleet", true))
-        .isGreaterThan(publishing.maxWarmUpSeconds("fleet", false));
-    assertThat(options("--publish", "dir", "--max-warm-up", "7").maxWarmUpSeconds("fleet", true))
+    assertThat(publishing.maxWarmUpSeconds(true)).isGreaterThan(publishing.maxWarmUpSeconds(false));
+    assertThat(options("--publish", "dir", "--max-warm-up", "7").maxWarmUpSeconds(true))
         .isEqualTo(7);
     assertThat(publishing.maxRounds(publishing.runs("rolling-restart-production"))).isEqualTo(3);
+  }
+
+  @Test
+  void theFullNameOfARowIsNoPrefix() {
+    List<String> all = List.of("checkout", "checkout-each", "small-1", "small-5");
+    Options options = options("--rows", "checkout,small");
+
+    assertThat(all.stream().filter(row -> options.namesRow(row, all)))
+        .containsExactly("checkout", "small-1", "small-5");
   }
 
   private static Options options(String... words) {

@@ -16,7 +16,6 @@ import io.millrace.toolkit.load.LoadRun;
 import io.millrace.toolkit.load.Step;
 import io.millrace.toolkit.load.client.LoadShape;
 import io.millrace.toolkit.load.client.Verdict;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 
@@ -51,13 +50,20 @@ public final class CheckoutLoad {
   }
 
   /// Kills one node per run, as the orders begin. The longest latency is the gap. Kafka gets a rate
-  /// that it can carry.
+  /// that it can carry, and is not killed until one is found.
   public Runner throughKill() {
     return Runner.of(
         this::measure,
         run -> {
-          if (killRate == 0) {
-            killRate = run.isKafka() ? carriedRate(run) : rate;
+          if (killRate == 0 && run.isKafka()) {
+            Measurement search = Unsaturated.forKafka(run, rate, at -> measure(run, at));
+            if (!(search.values().get(Metric.UNSATURATED_RECORDS_PER_SECOND)
+                instanceof Double carried)) {
+              return search;
+            }
+            killRate = carried;
+          } else if (killRate == 0) {
+            killRate = rate;
           }
           BrokerUnderTest node = run.cluster().node(kills++ % run.cluster().size() + 1);
           run.onClose(() -> run.admin().topic(generator.topic()).awaitInSync());
@@ -103,12 +109,6 @@ public final class CheckoutLoad {
             step.seconds(),
             generator.latencyMicros());
     return FIGURES.measure(usage, outcome).noting(account());
-  }
-
-  private double carriedRate(Trial run) throws IOException {
-    return Unsaturated.add(measure(run), rate, at -> measure(run, at))
-        .values()
-        .getOrDefault(Metric.UNSATURATED_RECORDS_PER_SECOND, (double) rate);
   }
 
   private static double seconds(Trial run) {

@@ -23,6 +23,10 @@ public final class ProcStat {
     return Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
   }
 
+  public static int nice(String stat) {
+    return Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ")[16]);
+  }
+
   /// The system time alone.
   static long systemTicks(String stat) {
     return Long.parseLong(stat.substring(stat.lastIndexOf(')') + 2).split(" ")[12]);

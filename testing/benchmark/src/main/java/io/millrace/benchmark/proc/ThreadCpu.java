@@ -53,6 +53,14 @@ public record ThreadCpu(Map<Long, Entry> threads) {
     return new ThreadCpu(threads);
   }
 
+  /// The ids of the JIT compilers' threads.
+  public static List<Long> compilersOf(List<Long> pids) {
+    return of(pids).threads.entrySet().stream()
+        .filter(it -> it.getValue().pool().equals(COMPILER))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   /// The kernel's threads, which write back and reclaim the brokers' pages. A PID namespace hides
   /// them.
   static ThreadCpu ofKernel() {

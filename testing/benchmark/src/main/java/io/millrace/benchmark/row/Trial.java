@@ -114,15 +114,21 @@ public final class Trial implements AutoCloseable {
     return isPublished;
   }
 
-  /// Whether Kafka was still compiling in a run that is to be published. Such a run is repeated.
+  /// Whether Kafka was still compiling in a run that is to be published. Such a run is repeated,
+  /// except in a quick look.
   public boolean isColdKafka(Measurement run) {
     return isPublished
         && isKafka()
+        && !scale.equals(Scale.QUICK)
         && run.values().getOrDefault(Metric.JIT_PERCENT, 0.0) > Measurement.WARM_JIT_PERCENT;
   }
 
   public Scale scale() {
     return scale;
+  }
+
+  public boolean hasCluster() {
+    return cluster != null;
   }
 
   public BrokerCluster cluster() {

@@ -9,7 +9,7 @@ import java.io.IOException;
 public final class Unsaturated {
   private static final double IDLE_CORES = 0.5;
   private static final double BACKLOG_P99_MS = 1_000;
-  private static final int MAX_HALVINGS = 5;
+  private static final int MAX_HALVINGS = 8;
 
   /// If other programs take more of the machine, they are the reason that it is not idle.
   private static final double MAX_FOREIGN = 0.25;
