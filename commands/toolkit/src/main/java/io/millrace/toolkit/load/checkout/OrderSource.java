@@ -35,13 +35,13 @@ final class OrderSource {
     this.onFailure = onFailure;
   }
 
-  /// Returns the task that sends this many orders. One runs at a time.
+  /// Returns the task that sends this many orders, or ends at an interrupt. One runs at a time.
   Runnable step(double rate, long orders) {
     isCancelled = false;
     return () -> {
       long startNanos = System.nanoTime();
       long dropNanos = startNanos + (long) (orders * 1e9 / rate) + GRACE_NANOS;
-      for (long i = 0; i < orders && !isCancelled; i++) {
+      for (long i = 0; i < orders && !isCancelled && !Thread.currentThread().isInterrupted(); i++) {
         long dueNanos = startNanos + (long) (i * 1e9 / rate);
         long nowNanos = awaitTime(dueNanos);
         if (nowNanos - dropNanos > 0) {
