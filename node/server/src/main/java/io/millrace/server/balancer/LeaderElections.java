@@ -79,7 +79,7 @@ public final class LeaderElections implements ImageListener {
   @Override
   public void onImage(MetadataDelta delta, MetadataImage latest, LoaderManifest manifest) {
     if (delta.clusterDelta() != null) {
-      restarts.onBrokers(image.cluster(), latest.cluster());
+      restarts.onBrokers(image, latest);
     }
     image = latest;
     if (!usesRegions && delta.configsDelta() != null) {

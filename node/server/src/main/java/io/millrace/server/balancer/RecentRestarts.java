@@ -6,11 +6,12 @@ import io.millrace.runtime.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.image.ClusterImage;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
-/// The brokers that have registered again, and have not served for `leader.return.delay.ms` yet.
-/// Belongs to the `metadata` loop.
+/// The brokers that have registered again, and have not served for `leader.return.delay.ms` yet. A
+/// registration has no time, so a controller that starts in a cluster with topics assumes that all
+/// brokers have just restarted. Belongs to the `metadata` loop.
 final class RecentRestarts {
   private final Clock clock;
   private final long delayNanos;
@@ -23,15 +24,16 @@ final class RecentRestarts {
     this.delayNanos = delayNanos;
   }
 
-  void onBrokers(ClusterImage before, ClusterImage now) {
-    sinceNanos.keySet().retainAll(now.brokers().keySet());
-    for (BrokerRegistration broker : now.brokers().values()) {
-      BrokerRegistration former = before.broker(broker.id());
-      if (former == null) {
-        continue;
-      }
-      boolean starting = former.fenced() && sinceNanos.containsKey(broker.id());
-      if (starting || former.epoch() != broker.epoch()) {
+  void onBrokers(MetadataImage before, MetadataImage now) {
+    sinceNanos.keySet().retainAll(now.cluster().brokers().keySet());
+    for (BrokerRegistration broker : now.cluster().brokers().values()) {
+      BrokerRegistration former = before.cluster().broker(broker.id());
+      boolean starting =
+          former == null
+              ? before.isEmpty() && !now.topics().isEmpty()
+              : former.epoch() != broker.epoch()
+                  || (former.fenced() && sinceNanos.containsKey(broker.id()));
+      if (starting) {
         sinceNanos.put(broker.id(), clock.nanos());
       } else if (!contains(broker.id())) {
         sinceNanos.remove(broker.id());

@@ -19,7 +19,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/// Node 3 restarts. Its timers are the defaults, but most scenes have no `leader.return.delay.ms`.
+/// The last node restarts. Its timers are the defaults, but most scenes have no
+/// `leader.return.delay.ms`.
 public final class RejoinScenes {
   private static final int PARTITIONS = 24;
   private static final int PREFERRED = PARTITIONS / 3;
@@ -37,7 +38,11 @@ public final class RejoinScenes {
   }
 
   private RejoinScenes(String layout, Map<String, String> settings, boolean written) {
-    stage = new SteadyCluster(2, layout, settings).start();
+    this(new SteadyCluster(2, layout, settings), written);
+  }
+
+  private RejoinScenes(SteadyCluster unstarted, boolean written) {
+    stage = unstarted.start();
     cluster = stage.cluster;
     VirtualNode clients = stage.makeTopic(PARTITIONS);
     if (written) {
@@ -223,6 +228,30 @@ public final class RejoinScenes {
     Stage.check(scene.leads() == 0, "it leads before clients can know its address");
     scene.run(5);
     Stage.check(scene.leads() == PREFERRED, "it does not lead");
+  }
+
+  /// A rolling restart often ends with the controllers.
+  public static void aRestartedControllerWaitsForTheDelayToo() {
+    var stage =
+        new SteadyCluster(
+            2,
+            "nodes=1 workloads=background",
+            Map.of("leader.imbalance.check.interval.seconds", "5"));
+    IntStream.range(0, 3).forEach(_ -> stage.cluster.addBroker());
+    var scene = new RejoinScenes(stage, false);
+    scene.start();
+    scene.run(1);
+    SimulatedNode controller = scene.cluster.nodes().getFirst();
+    controller.stop();
+    stage.await("the controller's stop", () -> !controller.isUp());
+    controller.start();
+    stage.await("the controller's start", controller::isReady);
+    int afterFailover = scene.leads();
+
+    scene.run(50);
+    Stage.check(scene.leads() == afterFailover, "it leads before clients can know its address");
+    scene.run(20);
+    Stage.check(scene.leads() > afterFailover, "it does not lead");
   }
 
   public static void aBrokerThatIsNeededLeadsDuringTheDelay() {
