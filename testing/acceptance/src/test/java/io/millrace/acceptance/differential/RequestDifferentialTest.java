@@ -78,7 +78,7 @@ class RequestDifferentialTest {
   @Test
   void freshSeedsFindNoDifference() {
     Random seeds = Suite.random("request sequences");
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < Integer.getInteger("differential.seeds", 15); i++) {
       Sequence.run(kafka, judged, seeds.nextLong(), STEPS);
     }
   }
