@@ -128,7 +128,10 @@ public final class Checkout implements LoadClients {
   }
 
   private void onFailure(Exception error) {
-    failure.compareAndSet(null, error);
+    // Closing interrupts the clients.
+    if (!executor.isShutdown()) {
+      failure.compareAndSet(null, error);
+    }
   }
 
   private void requireNoFailure() {

@@ -61,7 +61,9 @@ final class Worker implements ConsumerRebalanceListener {
           commit();
         }
       } catch (InterruptException | AuthorizationException | TimeoutException e) {
-        // A commit that has timed out may have succeeded, so it cannot be aborted.
+        // A commit that has timed out may have succeeded, so it cannot be aborted. Nor must
+        // closing the consumer abort it: the producer is closed first.
+        offsets.clear();
         throw e;
       } catch (KafkaException e) {
         lastProblem = "a worker: " + e.getMessage();
