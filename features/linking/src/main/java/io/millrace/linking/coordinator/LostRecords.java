@@ -2,6 +2,7 @@ package io.millrace.linking.coordinator;
 
 import io.millrace.admin.link.LinkReport.SavedTail;
 import io.millrace.admin.link.LinkState;
+import io.millrace.admin.link.SwitchOffsets.PartitionEnd;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.tail.SideTopicSaver;
@@ -47,9 +48,13 @@ public record LostRecords(LinkHost host, Link link) {
         && host.ledger(link).switches().stream()
             .filter(it -> it.from() == LinkState.DEMOTED)
             .flatMap(it -> it.partitions().stream())
-            .anyMatch(end ->
-                end.partition().equals(id)
-                    && end.sourceEndOffset() instanceof Long offset
-                    && tail.fromOffset() <= offset);
+            .anyMatch(end -> end.partition().equals(id) && beginsBy(tail, end));
+  }
+
+  /// The switch offset is a high watermark, which can be too low just after a restart.
+  private static boolean beginsBy(SavedTail tail, PartitionEnd end) {
+    return (end.sourceEndOffset() instanceof Long offset && tail.fromOffset() <= offset)
+        || (end.lastLeaderEpoch() instanceof Integer last
+            && tail.recordsByLeaderEpoch().keySet().stream().anyMatch(epoch -> epoch <= last));
   }
 }
