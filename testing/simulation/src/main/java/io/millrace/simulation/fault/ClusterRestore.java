@@ -9,6 +9,8 @@ import io.millrace.virtual.DiskSnapshot;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.image.MetadataImage;
 
 /// Backs up all nodes at one moment, and later restores their metadata logs or their whole disks.
 ///
@@ -20,6 +22,7 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
 
   private final Map<SimulatedNode, DiskSnapshot> backups = new LinkedHashMap<>();
   private long backupNanos;
+  private MetadataImage backupImage = MetadataImage.EMPTY;
 
   ClusterRestore(Context context, Fault fault) {
     super(context, fault, "restored");
@@ -43,6 +46,7 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
   final void takeBackups() {
     log("all nodes are backed up");
     backupNanos = world.nanos();
+    backupImage = Objects.requireNonNullElse(cluster.image(), MetadataImage.EMPTY);
     cluster.nodes().forEach(node -> backups.put(node, node.machine().disk().snapshot()));
   }
 
@@ -88,7 +92,7 @@ sealed class ClusterRestore extends TopicIncident permits OutdatedMetadata {
                 backupNanos,
                 world.nanos(),
                 endOffsets,
-                StoredLogs.commonValues(cluster)));
+                StoredLogs.commonValues(cluster, backupImage)));
     Copies destroyed = before.minus(Copies.on(cluster.nodes(), ROOT));
     log(path + " of all nodes is restored, which destroys " + destroyed);
   }

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.Replicas;
 
 /// The contents of log folders, read from the disks without the product's code.
 public final class StoredLogs {
@@ -74,10 +77,21 @@ public final class StoredLogs {
   }
 
   /// The values that are in every folder of their partition. Omits internal topics.
-  static Set<String> commonValues(SimulatedCluster cluster) {
+  ///
+  /// @param image its in-sync replicas count as empty if they have not created their folders yet
+  static Set<String> commonValues(SimulatedCluster cluster, MetadataImage image) {
     Map<String, Set<String>> common = new TreeMap<>();
     for (SimulatedNode node : cluster.nodes()) {
       Map<String, Set<String>> local = new TreeMap<>();
+      for (TopicImage topic : image.topics().topicsByName().values()) {
+        topic
+            .partitions()
+            .forEach((index, partition) -> {
+              if (Replicas.contains(partition.isr, node.id())) {
+                local.put(topic.name() + "-" + index, new HashSet<>());
+              }
+            });
+      }
       for (Segment it : segments(node, folder -> folder.matches("(?!__).+-\\d+"))) {
         local.computeIfAbsent(it.folder, _ -> new HashSet<>()).addAll(it.values().toList());
       }

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
@@ -222,13 +223,13 @@ final class KeptOrReported {
     }
   }
 
-  /// A retry may be acknowledged by a new topic of the same name or by a restored log, while a
-  /// mirror or a backup keeps the first attempt.
+  /// A retry may be acknowledged by a new topic of the same name, by a restored log, or after a
+  /// backup, while a mirror or the backup keeps the first attempt.
   private static boolean mayBeRetriedElsewhere(FinalState end, Write write) {
     return end.faults
             .diskRestores(write.cluster)
-            .anyMatch(it ->
-                write.beganNanos < it.restoreNanos() && it.restoreNanos() < write.acknowledgedNanos)
+            .flatMapToLong(it -> LongStream.of(it.backupNanos(), it.restoreNanos()))
+            .anyMatch(nanos -> write.beganNanos < nanos && nanos < write.acknowledgedNanos)
         || end.operator
             .all("create-topics")
             .anyMatch(it ->
