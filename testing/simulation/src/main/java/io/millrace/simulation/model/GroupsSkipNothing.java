@@ -82,7 +82,9 @@ final class GroupsSkipNothing {
                   && item.write().isAcknowledged()
                   && !delivered.contains(item.value())
                   && !view.keeps(item)
-                  && end.removals(item, view).anyMatch(Removal::isRoutine))
+                  && end.removals(item, view).anyMatch(Removal::isRoutine)
+                  // A command may have removed it before it would have expired.
+                  && end.removals(item, view).allMatch(Removal::isRoutine))
           .findFirst()
           .ifPresent(item -> fail("never got " + item));
     }

@@ -39,7 +39,7 @@ import org.apache.kafka.common.utils.Utils;
 /// Each event takes a second.
 final class History {
   static final TopicPartition EVENTS = new TopicPartition("events", 1);
-  private static final Uuid TOPIC_ID = new Uuid(1, 1);
+  static final Uuid TOPIC_ID = new Uuid(1, 1);
 
   final Program program;
   final Model model;

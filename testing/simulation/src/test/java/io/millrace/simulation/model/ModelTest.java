@@ -410,6 +410,22 @@ class ModelTest {
   }
 
   @Test
+  void aJobMayExpireUndeliveredOnlyIfACommandNamesIt() {
+    var history = withGroup("retention.ms=1", "share-consumer");
+    List<Record> records = history.write(2);
+    List<Record> kept = pick(records, 1);
+    history.deliver(kept);
+    history.idle(1);
+    var log = ClusterView.Contents.of(History.TOPIC_ID, 1, 2, true, kept, kept);
+    Runnable check =
+        () -> GroupsSkipNothing.check(history.state(new View("east", log).as(history.partition)));
+
+    assertThatThrownBy(check::run).hasMessageContaining("never got");
+    history.command("incremental-alter-configs", "topic=events set=retention.ms=0");
+    check.run();
+  }
+
+  @Test
   void aTrimExplainsNoSkipOfALaterRecord() {
     var history = withGroup("", "consumer");
     Record before = history.write();
