@@ -276,8 +276,9 @@ final class FinalState {
     return faults
         .restores()
         .filter(it -> !it.wholeDisks() && write.beganNanos < it.restoreNanos())
-        .filter(_ ->
+        .filter(restore ->
             item.partition().partition() >= topic(write.topic()).partitions()
+                || operator.isRecreatedSince(restore, write)
                 || operator.all("create-topics").anyMatch(it -> it.has("topic", write.topic()))
                 || !operator.failoversAffecting(write).isEmpty())
         .mapToLong(Restore::restoreNanos)

@@ -294,6 +294,22 @@ public final class OperatorHistory {
                     && isUndone(restore, cluster, topic, "trash/restore", "trash/purge"));
   }
 
+  /// Whether a metadata restore has undone the creation of a topic that was restored from the
+  /// trash.
+  boolean hasUndoneTrashRestore(String cluster, String topic) {
+    return faults
+        .restores(cluster)
+        .anyMatch(it -> !it.wholeDisks() && isUndone(it, cluster, topic, "trash/restore"));
+  }
+
+  /// Whether a backup has created the deleted topic again, after the backup of this restore.
+  boolean isRecreatedSince(FaultLog.Restore restore, Write write) {
+    return all("delete-topics").anyMatch(it -> it.has("topic", write.topic()))
+        && all("backup/restore")
+            .anyMatch(it ->
+                restore.backupNanos() < it.acceptedNanos && it.sentNanos < write.acknowledgedNanos);
+  }
+
   private boolean isUndone(
       FaultLog.Restore restore, String cluster, String topic, String... actions) {
     return all(actions)

@@ -137,6 +137,10 @@ public final class RemovedRecordsReturn {
             it -> wasIncomplete(end, item.write(), it) && abortsCopy(end, it, removals))) {
       return Fate.MARKER_LOST;
     }
+    if (end.isUnlisted(item)
+        && end.operator.hasUndoneTrashRestore(item.write().cluster, topic.name())) {
+      return Fate.UNLISTED;
+    }
     if (end.views().stream()
         .map(ClusterView::name)
         .filter(name ->
