@@ -18,13 +18,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every test runs in the check or in a slice, and the recorded durations fit the limits of CI.
 class TestTableTest {
   private static final Path ROOT = Path.of("../..");
   private static final TestTable TABLE = TestTable.read(ROOT.resolve(".ci/tests.tsv"));
-  private static final Pattern TEST_METHOD =
-      Pattern.compile("(?m)^ +@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b");
+  private static final String TEST_ANNOTATION =
+      "@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b";
+  private static final Pattern TEST_METHOD = Pattern.compile("(?m)^ +" + TEST_ANNOTATION);
+  private static final Pattern NESTED_TEST_METHOD = Pattern.compile("(?m)^ {4}" + TEST_ANNOTATION);
+  private static final Pattern SKIPPED =
+      Pattern.compile(
+          "(?m)^ *@(Disabled|Enabled(?!OnOs\\(OS\\.LINUX\\))|Test\\n +(private|static) )");
   private static final Pattern RUNS_ALONE = Pattern.compile("(?m)^@(Exclusive|WithPodman)\\b");
 
   /// The soak, and the tool that records a release.
@@ -81,9 +88,33 @@ class TestTableTest {
     assertThat(testClasses().filter(it -> !it.endsWith("Test") && !MANUAL.contains(it)))
         .as("Maven runs only classes whose names end with Test")
         .isEmpty();
-    assertThat(testClasses().filter(it -> SOURCES.get(it).matches("(?s).*\\n *@Disabled\\b.*")))
-        .as("disabled tests")
+  }
+
+  @Test
+  void junitSkipsNoTest() {
+    assertThat(SOURCES.keySet())
+        .filteredOn(it -> hasSkippedTest(SOURCES.get(it)))
+        .as("tests that are disabled, conditional, private, static, or in a class without @Nested")
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "@Disabled\nclass ATest {\n  @Test\n  void a() {}\n}",
+        "  @Test\n  @EnabledIfEnvironmentVariable(named = A, matches = B)\n  void a() {}",
+        "  @Test\n  @DisabledOnOs(OS.LINUX)\n  void a() {}",
+        "  @Test\n  private void a() {}",
+        "  @Nested\n  class A {\n  }\n  static class BTest {\n    @Test\n    void b() {}\n  }"
+      })
+  void aSkippedTestIsRecognized(String source) {
+    assertThat(hasSkippedTest(source)).isTrue();
+  }
+
+  @Test
+  void theLongProfileSelectsEveryPartOfCi() throws IOException {
+    assertThat(Files.readString(ROOT.resolve("pom.xml")))
+        .contains("<tests.parts>verify,check,each," + String.join(",", TestTable.SLICES) + "<");
   }
 
   @Test
@@ -133,6 +164,14 @@ class TestTableTest {
         .filter(it -> TEST_METHOD.matcher(it.getValue()).find())
         .filter(it -> !it.getValue().matches("(?s).*\\n(public )?(abstract class|interface) .*"))
         .map(Map.Entry::getKey);
+  }
+
+  private static boolean hasSkippedTest(String source) {
+    return TEST_METHOD.matcher(source).find()
+        && (SKIPPED.matcher(source).find()
+            || Stream.of(source.split("\n  }\n", -1))
+                .anyMatch(member ->
+                    NESTED_TEST_METHOD.matcher(member).find() && !member.contains("@Nested")));
   }
 
   private static boolean exists(String test) {
