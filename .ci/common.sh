@@ -124,7 +124,7 @@ counter=$(<.ci/slice)
 
 # The README's test command, with the acceptance tests on. The lint is a step of its own.
 verify() { # verify PARTS [OPTION...]
-  local status=0 options=(-Dacceptance=true "-Dtests.parts=$1" -Dacceptance.reruns=1 '-P!lint' "${@:2}")
+  local release status=0 options=(-Dacceptance=true "-Dtests.parts=$1" -Dacceptance.reruns=1 '-P!lint' "${@:2}")
   if [ "$(id -u)" -ne 0 ]; then
     say "not root: the tests under podman are left out"
     options+=(-Dacceptance.excluded=podman)
@@ -135,6 +135,12 @@ verify() { # verify PARTS [OPTION...]
     nice -n 10 bash testing/acceptance/src/test/resources/deploy/base-image \
       testing/acceptance/target/base-image.tar "$jdk" >/dev/null 2>&1 &
   fi
+  for release in testing/acceptance/src/test/resources/releases/*/; do
+    if ! git cat-file -e "$(basename "$release")^{commit}" 2>/dev/null; then
+      say "the history lacks $(basename "$release"): the tests that build that release are skipped"
+      incomplete=true
+    fi
+  done
   say "mvn verify ${options[*]}"
   timeout --kill-after=30 3600 mvn -B -ntp verify "${options[@]}" || status=$?
   [ $status -ne 0 ] || return 0
