@@ -12,10 +12,17 @@ import org.apache.kafka.common.utils.Time;
 /// the last one's (`canComputeNextTargetAssignment`), and would wait for the wall to come round
 /// again. Until the process ends, its commits bear times as far ahead as the wall was.
 public final class WorldTime implements Time {
+  /// The most by which two clocks differ that still agree.
+  private static final long TOLERANCE_MS = 60_000;
+
   private final Clock clock;
 
   /// How far the wall was ahead of the steady clock, at most, in milliseconds.
   private final AtomicLong ahead = new AtomicLong(Long.MIN_VALUE);
+
+  /// The same before the clock's first comparison. That time may be wrong, so it is a lower bound
+  /// only within the tolerance.
+  private final AtomicLong unverifiedAhead = new AtomicLong(Long.MIN_VALUE);
 
   public WorldTime(Clock clock) {
     this.clock = clock;
@@ -28,14 +35,21 @@ public final class WorldTime implements Time {
   @Override
   public long milliseconds() {
     long comparedMs = clock.comparedMs();
-    if (comparedMs == Clock.UNVERIFIED) {
-      // A wrong time at startup must not become the lower bound.
-      return clock.wallMs();
-    }
     long steady = steadyMs();
-    long now = comparedMs - steady;
+    if (comparedMs == Clock.UNVERIFIED) {
+      return steady + updateUnverifiedAhead(clock.wallMs() - steady);
+    }
+    long now = withinTolerance(unverifiedAhead.get(), comparedMs - steady);
     long most = ahead.get();
     return steady + (now > most ? ahead.accumulateAndGet(now, Math::max) : most);
+  }
+
+  private long updateUnverifiedAhead(long now) {
+    return unverifiedAhead.accumulateAndGet(now, WorldTime::withinTolerance);
+  }
+
+  private static long withinTolerance(long bound, long now) {
+    return bound > now && bound - now <= TOLERANCE_MS ? bound : now;
   }
 
   @Override
