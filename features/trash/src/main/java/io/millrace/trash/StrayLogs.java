@@ -112,6 +112,8 @@ final class StrayLogs {
         PartitionLog log =
             trash.open(folder, SnapshotFiles.showsRemoteRecords(trash.disk, folder, 0), state);
         log.abandon();
+        // A killed process may have left the records and the topic id in the page cache.
+        TrashItem.syncFolder(trash.disk, folder);
         mark(moved, folder, ClosedLog.of(log, Long.MAX_VALUE), highWatermark, -1);
       }
     } catch (IOException e) {
