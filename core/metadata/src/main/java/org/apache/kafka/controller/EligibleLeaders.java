@@ -3,8 +3,11 @@ package org.apache.kafka.controller;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.DirectoryId;
@@ -13,6 +16,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
+import org.apache.kafka.common.metadata.ClearElrRecord;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
@@ -32,6 +36,9 @@ public final class EligibleLeaders {
 
   /// Of one call; the controller writes at most 10,000 records at once.
   private static final int MOST_RECORDS = 1_000;
+
+  /// As the topic of a `ClearElrRecord`.
+  private static final String ALL_TOPICS = "";
 
   private EligibleLeaders() {}
 
@@ -128,6 +135,40 @@ public final class EligibleLeaders {
       }
     }
     return chosen;
+  }
+
+  /// The records that undo each `ClearElrRecord` for the partitions without a leader.
+  ///
+  /// Kafka forgets all eligible and last known leaders when `min.insync.replicas` changes, because
+  /// a smaller ISR may then commit. An offline partition commits nothing, and without them it would
+  /// need an unclean election.
+  static List<ApiMessageAndVersion> keepOffline(
+      ReplicationControlManager replication, List<ApiMessageAndVersion> records) {
+    Set<String> cleared = new HashSet<>();
+    for (ApiMessageAndVersion record : records) {
+      if (record.message() instanceof ClearElrRecord clear) {
+        cleared.add(Objects.requireNonNullElse(clear.topicName(), ALL_TOPICS));
+      }
+    }
+    List<ApiMessageAndVersion> kept = new ArrayList<>();
+    var offline = replication.brokersToIsrs().partitionsWithNoLeader();
+    while (!cleared.isEmpty() && offline.hasNext() && kept.size() < MOST_RECORDS) {
+      var id = offline.next();
+      PartitionRegistration now = replication.getPartition(id.topicId(), id.partitionId());
+      if (now.elr.length + now.lastKnownElr.length > 0
+          && (cleared.contains(ALL_TOPICS)
+              || cleared.contains(replication.getTopic(id.topicId()).name()))) {
+        kept.add(
+            new ApiMessageAndVersion(
+                new PartitionChangeRecord()
+                    .setTopicId(id.topicId())
+                    .setPartitionId(id.partitionId())
+                    .setEligibleLeaderReplicas(Replicas.toList(now.elr))
+                    .setLastKnownElr(Replicas.toList(now.lastKnownElr)),
+                RECORD_VERSION));
+      }
+    }
+    return kept;
   }
 
   /// Whether one of the partition's eligible leaders is no replica of it.

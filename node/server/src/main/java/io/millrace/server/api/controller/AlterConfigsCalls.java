@@ -34,9 +34,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.controller.Controller;
-import org.apache.kafka.controller.DeadLetterRecords;
 import org.apache.kafka.controller.LinkRecords;
 import org.apache.kafka.controller.QuorumController;
+import org.apache.kafka.controller.SettingRecords;
 import org.jspecify.annotations.Nullable;
 
 /// AlterConfigs and IncrementalAlterConfigs at the controller: each resource once, and only for
@@ -120,8 +120,11 @@ record AlterConfigsCalls(
     changes.refuseIf((resource, values) ->
         Reviewer.refusal(Configure.replacing(resource, values, current), current));
     var decided =
-        !body.validateOnly() && namesDeadLetters(changes.accepted)
-            ? withAuthor(request, forwarded).replace(changes.accepted, forwarded)
+        !body.validateOnly()
+                && !changes.accepted.isEmpty()
+                && controller instanceof QuorumController quorum
+            ? records(quorum, request, changes.accepted, forwarded)
+                .replace(changes.accepted, forwarded)
             : controller.legacyAlterConfigs(
                 contexts.of(request), changes.accepted, body.validateOnly(), forwarded);
     return decided.thenApply(results -> {
@@ -177,8 +180,11 @@ record AlterConfigsCalls(
     changes.refuseIf((resource, operations) ->
         Reviewer.refusal(SettingChange.resolve(resource, asList(operations), current), current));
     var decided =
-        !body.validateOnly() && namesDeadLetters(changes.accepted)
-            ? withAuthor(request, forwarded).alter(changes.accepted, forwarded)
+        !body.validateOnly()
+                && !changes.accepted.isEmpty()
+                && controller instanceof QuorumController quorum
+            ? records(quorum, request, changes.accepted, forwarded)
+                .alter(changes.accepted, forwarded)
             : controller.incrementalAlterConfigs(
                 contexts.of(request), changes.accepted, body.validateOnly(), forwarded);
     return decided.thenApply(results -> {
@@ -250,11 +256,15 @@ record AlterConfigsCalls(
         .anyMatch(settings -> DeadLetterSettings.KEYS.stream().anyMatch(settings::containsKey));
   }
 
-  private DeadLetterRecords withAuthor(Request request, boolean forwarded) {
-    return new DeadLetterRecords(
-        (QuorumController) controller,
+  private SettingRecords records(
+      QuorumController quorum,
+      Request request,
+      Map<ConfigResource, ? extends Map<String, ?>> changes,
+      boolean forwarded) {
+    return new SettingRecords(
+        quorum,
         contexts.of(request),
-        deadLetters().author(request.caller(), forwarded));
+        namesDeadLetters(changes) ? deadLetters().author(request.caller(), forwarded) : null);
   }
 
   private DeadLetterAuthorization deadLetters() {

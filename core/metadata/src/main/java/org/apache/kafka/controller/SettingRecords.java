@@ -17,11 +17,12 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/// Changes settings as Kafka's controller does, and stores the author of the [DeadLetterSettings]
-/// among them in the same batch. Any thread.
+/// Changes settings as Kafka's controller does. The same batch stores the author of the
+/// [DeadLetterSettings] among them, and keeps the eligible leaders of offline partitions. Any
+/// thread.
 ///
 /// @param author null removes the previous author
-public record DeadLetterRecords(
+public record SettingRecords(
     QuorumController controller, ControllerRequestContext context, @Nullable String author) {
   public CompletableFuture<Map<ConfigResource, ApiError>> replace(
       Map<ConfigResource, Map<String, String>> changes, boolean forwarded) {
@@ -42,11 +43,12 @@ public record DeadLetterRecords(
       Map<ConfigResource, ? extends Map<String, ?>> changes,
       Supplier<ControllerResult<Map<ConfigResource, ApiError>>> decide) {
     return controller.appendWriteEvent(
-        "alterDeadLetterConfigs",
+        "alterConfigs",
         context.deadlineNs(),
         () -> {
           var result = decide.get();
           List<ApiMessageAndVersion> records = new ArrayList<>(result.records());
+          records.addAll(EligibleLeaders.keepOffline(controller.replicationControl(), records));
           changes.forEach((resource, settings) -> {
             if (resource.type() == ConfigResource.Type.GROUP
                 && Objects.requireNonNull(result.response().get(resource)).isSuccess()) {
