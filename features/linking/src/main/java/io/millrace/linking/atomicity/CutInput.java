@@ -9,6 +9,8 @@ import io.millrace.linking.remote.Requests;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,6 +53,11 @@ final class CutInput {
   private final Set<Node> fetching = new HashSet<>();
   private final Set<Integer> scanning = new TreeSet<>();
 
+  /// Responses have a size limit, so the logs that have waited longest for records come first.
+  private final Map<TopicPartition, Long> lastTurns = new HashMap<>();
+
+  private long turns;
+
   CutInput(LinkHost host, CutSnapshot from) {
     this.host = host;
     this.cut = new ClosedCut(from);
@@ -58,11 +65,11 @@ final class CutInput {
 
   void fetch(RemoteCluster remote, SourceLogs source) {
     Map<Node, Map<TopicPartition, FetchRequest.PartitionData>> byLeader = new LinkedHashMap<>();
-    cut.partitions()
+    cut.partitions().stream()
+        .filter(partition -> Topic.isInternal(partition.topic()))
+        .sorted(Comparator.comparingLong(partition -> lastTurns.getOrDefault(partition, 0L)))
         .forEach(partition -> {
-          if (Topic.isInternal(partition.topic())
-              && source.leader(partition) instanceof Node leader
-              && !fetching.contains(leader)) {
+          if (source.leader(partition) instanceof Node leader && !fetching.contains(leader)) {
             byLeader
                 .computeIfAbsent(leader, _ -> new LinkedHashMap<>())
                 .put(
@@ -107,6 +114,9 @@ final class CutInput {
               new StateRecords(source.link())
                   .decode(partition.topic(), FetchResponse.recordsOrFail(data), from, events);
           append(partition, from, events, next);
+          if (next > from) {
+            lastTurns.put(partition, ++turns);
+          }
         } catch (RetriableException _) {
           ok = false;
         } catch (RuntimeException e) {
