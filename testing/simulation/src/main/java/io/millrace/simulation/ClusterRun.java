@@ -145,7 +145,8 @@ final class ClusterRun {
         new ReplicaProbe(
             (id, ledNanos) -> explanations.apply(id).mayFollowTruncation(id, ledNanos),
             this::uncleanElections,
-            this::onLeader);
+            this::onLeader,
+            this::onTruncation);
     this.regions = new CommittedInRegions(scenario);
     this.content = new MinimumContent(scenario);
     this.timeline = timeline;
@@ -234,6 +235,17 @@ final class ClusterRun {
       cluster
           .faultLog()
           .onLeader(new FaultLog.Leader(shared, node.id() - 1, led.leaderEpoch(), world.nanos()));
+    }
+  }
+
+  private void onTruncation(Partition log) {
+    TopicPartition id = log.topicPartition();
+    Explanations local = explanations.apply(id);
+    if (local.mayFollowTruncation(id, Long.MAX_VALUE)) {
+      local
+          .model()
+          .lateCommits
+          .onTruncation(local.cluster(), id, log.logEndOffset(), world.nanos());
     }
   }
 

@@ -105,6 +105,7 @@ final class GroupsSkipNothing {
           if (isDelivered.test(value)
               || end.mayHaveBeenTrimmed(end.clients.item(value), offset, primary)
               || isSkippedAfterRewind(end.clients.item(value), primary, isDelivered)
+              || end.model.lateCommits.skip(group, primary, offset)
               || mayHaveBeenCompacted(
                   end.clients.item(value), primary, () -> passedNanos(offset, primary, places))) {
             return;

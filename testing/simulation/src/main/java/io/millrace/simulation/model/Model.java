@@ -27,6 +27,7 @@ public final class Model {
   public final MissingKeysReturn keys = new MissingKeysReturn();
   public final JobsFinishOnce jobs = new JobsFinishOnce();
   public final ChangesStay changes = new ChangesStay();
+  public final LateCommits lateCommits;
   public final Program program;
   public final LongSupplier nanos;
 
@@ -54,6 +55,7 @@ public final class Model {
     this.program = program;
     this.nanos = nanos;
     this.clients = new ClientHistory(nanos);
+    this.lateCommits = new LateCommits(clients);
     this.operator = new OperatorHistory(program, faults, nanos);
   }
 

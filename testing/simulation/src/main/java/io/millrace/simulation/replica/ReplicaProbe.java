@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -26,6 +27,7 @@ public final class ReplicaProbe {
   private final BiPredicate<TopicPartition, Long> mayFollowTruncation;
   private final ToLongFunction<TopicPartition> uncleanElections;
   private final BiConsumer<SimulatedNode, Partition> onLeader;
+  private final Consumer<Partition> onTruncation;
   private OneLeaderAnEpoch oneLeaderAnEpoch = new OneLeaderAnEpoch();
   private LeaderCompleteness leaderCompleteness;
   private int rollbacks;
@@ -66,10 +68,13 @@ public final class ReplicaProbe {
   ///   may still differ after its `ledNanos`
   /// @param uncleanElections how many an operator has requested by now
   /// @param onLeader is called when a node begins to lead in an epoch
+  /// @param onTruncation is called when a leader has resigned with a shorter log
   public ReplicaProbe(
       BiPredicate<TopicPartition, Long> mayFollowTruncation,
       ToLongFunction<TopicPartition> uncleanElections,
-      BiConsumer<SimulatedNode, Partition> onLeader) {
+      BiConsumer<SimulatedNode, Partition> onLeader,
+      Consumer<Partition> onTruncation) {
+    this.onTruncation = onTruncation;
     this.onLeader = onLeader;
     this.mayFollowTruncation = mayFollowTruncation;
     this.uncleanElections = uncleanElections;
@@ -106,6 +111,9 @@ public final class ReplicaProbe {
         if (replica.partition.leaderEpoch() == replica.epoch) {
           resignations.put(
               replica.partition.topicPartition(), new Resignation(replica.epoch, Long.MAX_VALUE));
+          if (replica.partition.logEndOffset() < replica.logEndOffset) {
+            onTruncation.accept(replica.partition);
+          }
         }
         replica.epoch = -1;
       }

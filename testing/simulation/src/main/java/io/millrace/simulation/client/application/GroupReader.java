@@ -45,6 +45,9 @@ abstract class GroupReader extends Application implements GroupMember.Listener {
 
     boolean revoked;
 
+    /// When the last fetch was sent.
+    long polledNanos;
+
     Claim(TopicPartition partition, Membership member, CoordinatorLink coordinator) {
       this.partition = partition;
       this.generation = member.generation();
@@ -203,6 +206,7 @@ abstract class GroupReader extends Application implements GroupMember.Listener {
       retry(claim, () -> poll(claim, offset, processor));
       return;
     }
+    claim.polledNanos = context.model().nanos.getAsLong();
     var request =
         Requests.fetch(cluster, input, offset, 64 << 10, 200, IsolationLevel.READ_COMMITTED);
     cluster

@@ -5,6 +5,7 @@ import static io.millrace.simulation.program.Step.SECOND;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.program.Program;
+import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -16,11 +17,11 @@ final class PlainConsumer extends GroupReader {
 
   @Override
   void begin(Claim claim) {
-    consume(claim, (_, next, done) -> commit(claim, next, done));
+    consume(claim, (values, next, done) -> commit(claim, values, next, done));
   }
 
   /// Only a member retries.
-  private void commit(Claim claim, long offset, Runnable done) {
+  private void commit(Claim claim, List<String> values, long offset, Runnable done) {
     var request =
         Requests.commit(cluster, name, claim.partition, offset)
             .setMemberId(claim.member.id())
@@ -34,7 +35,12 @@ final class PlainConsumer extends GroupReader {
         3 * SECOND,
         response -> {
           Errors error = Requests.error(response);
-          if (member != null && (error == Errors.NONE || !member.isTransient(error))) {
+          if (member == null) {
+            context
+                .model()
+                .lateCommits
+                .onCommit(client, context.cluster(), claim.polledNanos, values, offset);
+          } else if (error == Errors.NONE || !member.isTransient(error)) {
             commits.onResponse(claim.generation, claim.partition, offset, error == Errors.NONE);
           }
           if (member == null || error == Errors.NONE || claim.revoked) {
@@ -42,7 +48,7 @@ final class PlainConsumer extends GroupReader {
           } else if (mayHaveRewound(claim.partition)) {
             restart();
           } else {
-            cluster.later(() -> commit(claim, offset, done));
+            cluster.later(() -> commit(claim, values, offset, done));
           }
         });
   }
