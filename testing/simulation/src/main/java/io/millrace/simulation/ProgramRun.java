@@ -98,7 +98,7 @@ final class ProgramRun {
   }
 
   private void follow(String value) {
-    var history = new RecordHistory(value, world, () -> allModels().map(it -> it.clients));
+    var history = new RecordHistory(value, world, this::allClients);
     world.observeDisks(history);
     shared.stream()
         .limit(1)
@@ -122,6 +122,12 @@ final class ProgramRun {
 
   private Stream<Model> allModels() {
     return Stream.concat(models.stream(), Stream.of(first().clients.model));
+  }
+
+  private Stream<ClientHistory> allClients() {
+    return Stream.concat(
+        allModels().map(it -> it.clients),
+        clusters.values().stream().flatMap(it -> it.injector.incidentClients()));
   }
 
   private void run() {

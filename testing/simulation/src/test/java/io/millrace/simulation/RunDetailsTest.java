@@ -49,6 +49,21 @@ class RunDetailsTest {
   }
 
   @Test
+  void aRecordInTheTopicOfAnIncidentHasAHistoryToo() {
+    String program =
+        """
+        scenario nodes=1 seconds=2 faults=restore-cluster workloads=none
+        step 0 at 0 east restore-cluster node=1 other=2 for=0.1 detail=0
+        """;
+    RunResult result =
+        RUNS.runWithDetails(1, program, "restored-n1-0-idempotent-pipelined#1", null);
+
+    assertThat(String.join("\n", result.story()))
+        .containsPattern("broker 1 of east .* acknowledges with offset \\d")
+        .containsPattern("\\+ /data\\d?/restored-n1-0-\\d/0+\\.log: write by ");
+  }
+
+  @Test
   void detailsDoNotChangeTheRun() {
     RunResult plain = RUNS.run(1, program(""));
     RunResult detailed = RUNS.runWithDetails(1, program(""), RECORD, Level.INFO);

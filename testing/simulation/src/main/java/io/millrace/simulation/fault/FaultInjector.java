@@ -6,6 +6,7 @@ import io.millrace.simulation.client.admin.QuorumOperator;
 import io.millrace.simulation.cluster.ReplicaStates;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Does the faults of a schedule, and takes them back.
@@ -78,6 +80,7 @@ public final class FaultInjector {
   private final DiskTroubles disks;
 
   private final Incident.Context context;
+  private final List<ClientHistory> incidentClients = new ArrayList<>();
   private @Nullable Incident incident;
   private long lastFaultEndNanos;
   private @Nullable RollingUpgrade upgrade;
@@ -356,8 +359,16 @@ public final class FaultInjector {
     }
   }
 
+  /// The producers of the incidents that have a topic of their own.
+  public Stream<ClientHistory> incidentClients() {
+    return incidentClients.stream();
+  }
+
   private void begin(Incident next) {
     incident = next;
+    if (next instanceof TopicIncident withTopic) {
+      incidentClients.add(withTopic.load.clients());
+    }
     next.begin();
   }
 

@@ -17,7 +17,7 @@ abstract class TopicIncident extends Incident {
   static final int PRODUCERS = 3;
 
   final String topic;
-  private final TopicLoad load;
+  final TopicLoad load;
 
   /// Whether other faults may only cause delays for now.
   boolean exclusive;
