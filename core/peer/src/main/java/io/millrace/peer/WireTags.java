@@ -37,6 +37,9 @@ public final class WireTags {
   /// The directories in a broker's report for a disk survey.
   public static final int FREE_SPACE_FLOOR = 10_000;
 
+  /// The partitions in a broker's report for a disk survey.
+  public static final int UNCONFIRMED_LEADER = 10_000;
+
   /// IncrementalAlterConfigs requests.
   public static final int LINK_UPDATE = 10_001;
 

@@ -3,6 +3,7 @@ package io.millrace.server.balancer;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.metadata.controller.DiskSurveys;
 import io.millrace.peer.WireTags;
+import io.millrace.replication.partition.Partition;
 import io.millrace.spi.BrokerContext;
 import io.millrace.spi.FeatureInstance;
 import java.nio.ByteBuffer;
@@ -11,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageUtil;
@@ -20,7 +23,8 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 /// A broker's side of a [DiskSurvey].
 ///
 /// A report is a sequence of broker ids, each followed by a DescribeLogDirs response. The
-/// reporter's own directories have a tagged field with their free space floor.
+/// reporter's own directories have a tagged field with their free space floor. A replica that is
+/// elected, but waits to compare its log, has an empty tagged field.
 ///
 /// @param ownDirectories blocks
 public record DiskReporter(
@@ -53,9 +57,29 @@ public record DiskReporter(
         byte[] field = ByteBuffer.allocate(Long.BYTES).putLong(floorBytes).array();
         result.unknownTaggedFields().add(new RawTaggedField(WireTags.FREE_SPACE_FLOOR, field));
       }
+      markUnconfirmedLeaders(result);
     }
     responses.put(broker.nodeId(), own);
     broker.quorum().lifecycle().report(new DiskSurveys.Report(request.id(), encode(responses)));
+  }
+
+  private void markUnconfirmedLeaders(DescribeLogDirsResult directory) {
+    var table = broker.partitions().table();
+    for (var topic : directory.topics()) {
+      for (var replica : topic.partitions()) {
+        var id = new TopicPartition(topic.name(), replica.partitionIndex());
+        if (table.partition(id) instanceof Partition hosted && hosted.comparison().isWaiting()) {
+          replica
+              .unknownTaggedFields()
+              .add(new RawTaggedField(WireTags.UNCONFIRMED_LEADER, new byte[0]));
+        }
+      }
+    }
+  }
+
+  static boolean isUnconfirmedLeader(DescribeLogDirsPartition replica) {
+    return replica.unknownTaggedFields().stream()
+        .anyMatch(it -> it.tag() == WireTags.UNCONFIRMED_LEADER);
   }
 
   /// -1 if another broker has reported on this one's behalf.

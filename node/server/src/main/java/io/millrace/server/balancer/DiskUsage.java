@@ -19,14 +19,16 @@ import org.apache.kafka.common.protocol.Errors;
 /// @param disks of the brokers that have responded
 /// @param directories the online ones of the same brokers
 /// @param replicaBytes by partition and broker
+/// @param unconfirmed partitions whose elected leader waits to compare its log
 /// @param bytesPerSecond a partition's produce rate; 0 if it is unknown
 record DiskUsage(
     Map<Integer, Volume> disks,
     Map<Integer, List<Directory>> directories,
     Map<TopicPartition, Map<Integer, Long>> replicaBytes,
+    Set<TopicPartition> unconfirmed,
     ToLongFunction<TopicPartition> bytesPerSecond) {
 
-  static final DiskUsage UNKNOWN = new DiskUsage(Map.of(), Map.of(), Map.of(), _ -> 0);
+  static final DiskUsage UNKNOWN = new DiskUsage(Map.of(), Map.of(), Map.of(), Set.of(), _ -> 0);
 
   /// @param floorBytes see [DiskReporter#floorBytes]
   record Directory(
@@ -38,7 +40,12 @@ record DiskUsage(
   static DiskUsage of(
       Map<Integer, DescribeLogDirsResponseData> responses, long nowNanos, TrafficMeter meter) {
     var usage =
-        new DiskUsage(new TreeMap<>(), new TreeMap<>(), new HashMap<>(), meter::bytesPerSecond);
+        new DiskUsage(
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new HashMap<>(),
+            new HashSet<>(),
+            meter::bytesPerSecond);
     responses.forEach(usage::add);
     Map<TopicPartition, Long> sizes = new HashMap<>();
     usage.replicaBytes.keySet().forEach(it -> sizes.put(it, usage.bytes(it)));
@@ -67,6 +74,9 @@ record DiskUsage(
             replicaBytes
                 .computeIfAbsent(partition, _ -> new TreeMap<>())
                 .put(broker, replica.partitionSize());
+            if (DiskReporter.isUnconfirmedLeader(replica)) {
+              unconfirmed.add(partition);
+            }
           }
         }
       }

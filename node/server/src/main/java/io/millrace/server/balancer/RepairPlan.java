@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 ///    ([Replacements]).
 /// 4. Nothing starts during an outage ([Failure#outage]).
 /// 5. Only the balancer's own moves are cancelled, when their target is lost or lacks space.
+/// 6. A repair does not start while its leader cannot send records, and holds no slot meanwhile.
+///    Such a leader may wait for the lost replica without a time limit.
 final class RepairPlan {
   final List<Plan.Change> start = new ArrayList<>();
   final List<TopicPartition> cancel = new ArrayList<>();
@@ -63,7 +65,7 @@ final class RepairPlan {
         new CopySlots(
             cluster,
             cluster.settings().repairsPerLeader(),
-            it -> !failed(it, it.state().removingReplicas).isEmpty());
+            it -> !failed(it, it.state().removingReplicas).isEmpty() && canCopy(it));
   }
 
   /// For a cluster without failures, which saves a pass over its partitions.
@@ -90,9 +92,7 @@ final class RepairPlan {
         new ArrayList<>(
             failed(partition, Replicas.copyWithout(state.replicas, state.addingReplicas)));
     List<Integer> failedTargets = failed(partition, state.addingReplicas);
-    // After an unclean election, a leader may wait for the records of the failed replica.
-    boolean served =
-        state.hasLeader() && state.leaderRecoveryState == LeaderRecoveryState.RECOVERED;
+    boolean served = hasRecoveredLeader(state);
     if (served && room.overflows(partition.id()) && canCancel(state)) {
       cancel.add(partition.id());
       scheduled += failed.size();
@@ -126,6 +126,17 @@ final class RepairPlan {
     }
   }
 
+  /// After an unclean election, a leader may wait for the records of the failed replica.
+  private static boolean hasRecoveredLeader(PartitionRegistration state) {
+    return state.hasLeader() && state.leaderRecoveryState == LeaderRecoveryState.RECOVERED;
+  }
+
+  /// The metadata does not show that a leader waits after a crash. Only its broker reports that.
+  private boolean canCopy(Partition partition) {
+    return hasRecoveredLeader(partition.state())
+        && !cluster.usage().unconfirmed().contains(partition.id());
+  }
+
   /// Without a former replica in the ISR, a cancellation would need an unclean election.
   private static boolean canCancel(PartitionRegistration state) {
     return Replicas.copyWithout(state.isr, state.addingReplicas).length > 0;
@@ -144,6 +155,8 @@ final class RepairPlan {
       block(Obstacle.REFUSED, due.size());
     } else if (!cluster.usage().hasReplica(id, partition.state().leader)) {
       block(Obstacle.SIZE_UNKNOWN, due.size());
+    } else if (!canCopy(partition)) {
+      block(Obstacle.NO_LEADER, due.size());
     } else if (!slots.canSend(partition)) {
       enqueue(partition, due.size(), 0);
     } else {

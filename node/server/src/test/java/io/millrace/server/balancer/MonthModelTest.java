@@ -249,7 +249,7 @@ class MonthModelTest {
 
     /// Running copies are still empty.
     private DiskUsage usage() {
-      var usage = new DiskUsage(new TreeMap<>(), Map.of(), new HashMap<>(), _ -> 0);
+      var usage = new DiskUsage(new TreeMap<>(), Map.of(), new HashMap<>(), Set.of(), _ -> 0);
       long[] used = new long[BROKERS];
       for (int i = 0; i < PARTITIONS; i++) {
         Map<Integer, Long> sizes = new TreeMap<>();

@@ -142,6 +142,31 @@ class RepairPlanTest {
   }
 
   @Test
+  void noRepairStartsWhileTheLeaderIsUnconfirmed() {
+    var cluster = TestCluster.of(4);
+    cluster.partition(1, 3);
+    cluster.fence(3);
+    cluster.unconfirmed.add(orders(0));
+    assertBlocked(cluster, Obstacle.NO_LEADER);
+  }
+
+  @Test
+  void aRepairHoldsNoSlotWhileItsLeaderIsUnconfirmed() {
+    var cluster = TestCluster.of(7);
+    cluster.settings.put("balancer.moves", "1");
+    for (int target = 4; target <= 6; target++) {
+      cluster.moving(7, 2, 3, target);
+    }
+    cluster.partition(1, 2, 7, 3);
+    cluster.fence(3);
+    assertThat(plan(cluster).start).isEmpty();
+    cluster.unconfirmed.add(orders(1));
+    assertThat(plan(cluster).start)
+        .extracting(Plan.Change::to)
+        .containsExactly(List.of(1, 2, 7, 5));
+  }
+
+  @Test
   void onlyTheBalancersOwnMoveIsCancelledWhenItsTargetIsLost() {
     var cluster = TestCluster.of(7);
     cluster.moving(1, 2, 3, 4);

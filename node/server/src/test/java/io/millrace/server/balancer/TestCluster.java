@@ -7,6 +7,7 @@ import io.millrace.metadata.placement.LeaderPlanner;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +30,7 @@ final class TestCluster {
   final Map<Integer, Volume> disks = new TreeMap<>();
   final Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
   final Map<Integer, List<DiskUsage.Directory>> directories = new TreeMap<>();
+  final Set<TopicPartition> unconfirmed = new HashSet<>();
   final Map<String, String> settings = new TreeMap<>();
   private final List<ApiMessage> records =
       new ArrayList<>(List.of(new TopicRecord().setName("orders").setTopicId(ORDERS)));
@@ -102,7 +104,7 @@ final class TestCluster {
   ClusterState state() {
     return ClusterState.of(
         image(),
-        new DiskUsage(disks, directories, sizes, _ -> 0),
+        new DiskUsage(disks, directories, sizes, unconfirmed, _ -> 0),
         BalancerSettings.of(settings),
         Set.of());
   }
