@@ -174,7 +174,9 @@ public final class ProgramParser {
       require(fault.detail() >= 0, "detail is negative");
       require(
           fault.kind() == FaultKind.LOST_CATALOG
-              ? scenario().isTiered() || topics.stream().anyMatch(Program.SharedTopic::isTiered)
+              ? scenario().faults().contains(FaultKind.LOST_CATALOG)
+                  || scenario().isTiered()
+                  || topics.stream().anyMatch(Program.SharedTopic::isTiered)
               : scenario().possibleFaults().contains(fault.kind()),
           "the scenario does not list this fault, or cannot survive it");
     } else {

@@ -112,6 +112,17 @@ class ProgramsTest {
         .hasMessageContaining(message);
   }
 
+  @Test
+  void aListedLossOfTheCatalogNeedsNoTieredTopic() {
+    String text =
+        """
+        scenario faults=lost-catalog
+        topic events partitions=4
+        step 1 at 1 east lost-catalog detail=0 for=1 node=1 other=2
+        """;
+    assertThat(Programs.parse(text).toString()).contains("east lost-catalog");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "workloads=operator, only generate",
