@@ -312,14 +312,11 @@ final class SharedWork {
 
   private void reportUnlistedLogs(Site site) {
     if (site.cluster.faultLog().restores().stream().anyMatch(it -> !it.wholeDisks())) {
-      Predicate<String> isUnlisted =
-          folder ->
-              folder.endsWith("-stray")
-                  && program.topicNames().stream()
-                      .anyMatch(Topology.sharedName(folder)::startsWith);
+      Predicate<String> isShared =
+          folder -> program.topicNames().stream().anyMatch(Topology.sharedName(folder)::startsWith);
       site.cluster
           .nodes()
-          .forEach(node -> model.onUnlistedLogs(StoredLogs.records(node, isUnlisted)));
+          .forEach(node -> model.onUnlistedLogs(StoredLogs.strayRecords(node, isShared)));
     }
   }
 

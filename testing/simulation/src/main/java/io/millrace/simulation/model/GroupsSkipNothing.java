@@ -84,7 +84,9 @@ final class GroupsSkipNothing {
                   && !view.keeps(item)
                   && end.removals(item, view).anyMatch(Removal::isRoutine)
                   // A command may have removed it before it would have expired.
-                  && end.removals(item, view).allMatch(Removal::isRoutine))
+                  && end.removals(item, view)
+                      .allMatch(it ->
+                          it.isRoutine() || end.model.trash.damage.wasGoneBefore(end, item, it)))
           .findFirst()
           .ifPresent(item -> fail("never got " + item));
     }

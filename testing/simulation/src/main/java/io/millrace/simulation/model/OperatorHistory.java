@@ -304,10 +304,17 @@ public final class OperatorHistory {
 
   /// Whether a backup has created the deleted topic again, after the backup of this restore.
   boolean isRecreatedSince(FaultLog.Restore restore, Write write) {
-    return all("delete-topics").anyMatch(it -> it.has("topic", write.topic()))
-        && all("backup/restore")
-            .anyMatch(it ->
-                restore.backupNanos() < it.acceptedNanos && it.sentNanos < write.acknowledgedNanos);
+    long beforeNanos = Math.min(restore.restoreNanos(), write.acknowledgedNanos);
+    return all("backup/restore")
+        .filter(it -> restore.backupNanos() < it.acceptedNanos && it.sentNanos < beforeNanos)
+        .map(it -> it.step.cluster())
+        .filter(cluster -> faults.restores(cluster).anyMatch(restore::equals))
+        .anyMatch(cluster ->
+            all("delete-topics")
+                .anyMatch(it ->
+                    it.isAt(cluster)
+                        && it.has("topic", write.topic())
+                        && it.sentNanos < beforeNanos));
   }
 
   private boolean isUndone(

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// A record that a command has removed from all clusters returns from the trash, at its offset.
 public final class RemovedRecordsReturn {
   private final Map<Write.Item, List<Removal>> expected = new LinkedHashMap<>();
-  private final TrashDamage damage = new TrashDamage();
+  final TrashDamage damage = new TrashDamage();
   private @Nullable FinalState state;
 
   /// [Fate#RESTORED], which [#check] has yet to confirm, unless a command names the trash's copy.

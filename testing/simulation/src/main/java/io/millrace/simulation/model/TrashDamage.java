@@ -4,6 +4,7 @@ import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.FaultLog.Damage;
 import io.millrace.simulation.scenario.FaultLog.Injection;
+import io.millrace.simulation.scenario.FaultLog.Restore;
 import io.millrace.simulation.scenario.Scenario;
 import java.util.Collections;
 import java.util.Comparator;
@@ -59,7 +60,7 @@ final class TrashDamage {
         !reassignedSizes.isEmpty()
             || end.faults.in(cluster).anyMatch(it -> it.kind() == FaultKind.MEMBERSHIP);
     if (end.isTiered(write.topic())
-        && (end.faults.restores(cluster).anyMatch(it -> write.beganNanos < it.restoreNanos())
+        && (end.faults.restores(cluster).anyMatch(it -> mayAffectTier(end, it, item))
             || (removals.stream().anyMatch(it -> !(it.cause() instanceof Removal.Deletion))
                 && damages.stream()
                     .anyMatch(it -> moved || end.faults.hasLedSince(cluster, it))))) {
@@ -72,6 +73,36 @@ final class TrashDamage {
     return damaged.size() >= Math.max(1, replicas - 1)
         && damages.stream().anyMatch(it -> mayReach(it, item))
         && (!first.isAt(cluster) || holders(first, item).filter(keeps).allMatch(damaged::contains));
+  }
+
+  /// A metadata restore affects the remote segments of a record only if it may have undone a
+  /// command on its topic, or the creation of its partition.
+  private static boolean mayAffectTier(FinalState end, Restore restore, Write.Item item) {
+    Write write = item.write();
+    return write.beganNanos < restore.restoreNanos()
+        && (restore.wholeDisks()
+            || end.unlistedNanos(item) != Write.NEVER
+            || end.operator.any(
+                it -> it.has("topic", write.topic()) && it.sentNanos < restore.restoreNanos()));
+  }
+
+  /// Whether the disks had a later record of the partition before the command, but not this one.
+  boolean wasGoneBefore(FinalState end, Write.Item item, Removal removal) {
+    Write write = item.write();
+    if (!(removal.command() instanceof Attempt command)
+        || !command.isAt(write.cluster)
+        || item.isTombstone()
+        || end.isTiered(write.topic())) {
+      return false;
+    }
+    Map<Integer, Set<String>> disks = atCommands.getOrDefault(command.step, Map.of());
+    Predicate<Write.Item> isStored =
+        it -> disks.values().stream().anyMatch(values -> values.contains(it.value()));
+    return !isStored.test(item)
+        && end.clients.items.values().stream()
+            .filter(it -> it.partition().equals(item.partition()))
+            .filter(it -> write.completedNanos < it.write().beganNanos)
+            .anyMatch(isStored);
   }
 
   /// A side topic has other offsets, and a transaction needs its later marker.

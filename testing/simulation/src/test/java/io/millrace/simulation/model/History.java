@@ -148,6 +148,12 @@ final class History {
     endOffset = backupEnd;
   }
 
+  /// To a backup that has just been taken.
+  void restoreMetadata() {
+    fault(FaultKind.RESTORE_METADATA, 0);
+    east.onRestored(new FaultLog.Restore(false, tick(), tick(), Map.of(), Set.of()));
+  }
+
   /// Accepted in `east`.
   void command(String action, String options) {
     command(action, options, List.of());

@@ -234,6 +234,18 @@ class ModelTest {
   }
 
   @Test
+  void aMetadataRestoreExcusesOnlyTheTieredTrashOfAnEarlierCommand() {
+    var history = new History("single", "remote.storage.enable=true", "idempotent");
+    history.write();
+    history.restoreMetadata();
+    history.command("delete-topics", "topic=events");
+    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
+
+    history.restoreMetadata();
+    assertThat(history.judgeTrash(EMPTY_EAST)).isEqualTo(Map.of("TRASH_DESTROYED", 1L));
+  }
+
+  @Test
   void oneFullDiskExcusesOnlyTieredRecordsThatWereTrimmedBeforeItsNodeLed() {
     var history = new History("single", "remote.storage.enable=true", "idempotent");
     history.elect(1);
@@ -421,7 +433,10 @@ class ModelTest {
         () -> GroupsSkipNothing.check(history.state(new View("east", log).as(history.partition)));
 
     assertThatThrownBy(check::run).hasMessageContaining("never got");
-    history.command("incremental-alter-configs", "topic=events set=retention.ms=0");
+    String shorten = "topic=events set=retention.ms=0";
+    history.command("incremental-alter-configs", shorten, List.of(kept));
+    assertThatThrownBy(check::run).hasMessageContaining("never got");
+    history.command("incremental-alter-configs", shorten, List.of(records));
     check.run();
   }
 
