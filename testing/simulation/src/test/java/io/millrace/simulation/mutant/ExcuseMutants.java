@@ -266,6 +266,21 @@ final class ExcuseMutants {
             """,
             in("directories.FolderRemoval", "markStray").passes("-delete", "rename")),
         of(
+            "restored metadata, a restart forgets the trash",
+            "RemovedRecordsReturn",
+            "seconds=14 faults=restore-metadata,kill",
+            "",
+            """
+            client idempotent events
+            step 0 at 0 east delete-topics topic=events
+            step 1 at 0.2 east create-topics topic=events partitions=4
+            step 2 at 2 east stop-client group=events-idempotent for=12
+            step 3 at 3 east restore-metadata node=1 other=2 for=2 detail=0
+            step 4 at 12 east delete-topics topic=events
+            step 5 at 13.5 east kill node=1 other=2 for=0.1 detail=0
+            """,
+            in("trash.Trash", "load").isEmpty()),
+        of(
             "a later restore, a primary ignores its lease",
             "OneClusterWrites",
             "seconds=8 topology=lease faults=restore-cluster",
