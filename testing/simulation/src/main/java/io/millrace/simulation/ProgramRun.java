@@ -3,6 +3,7 @@ package io.millrace.simulation;
 import static io.millrace.simulation.program.Step.SECOND;
 
 import io.millrace.simulation.audit.Timeline;
+import io.millrace.simulation.client.application.TopicLoad;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.generator.Features;
@@ -127,7 +128,9 @@ final class ProgramRun {
   private Stream<ClientHistory> allClients() {
     return Stream.concat(
         allModels().map(it -> it.clients),
-        clusters.values().stream().flatMap(it -> it.injector.incidentClients()));
+        clusters.values().stream()
+            .flatMap(it -> it.injector.incidentLoads())
+            .map(TopicLoad::clients));
   }
 
   private void run() {

@@ -3,10 +3,10 @@ package io.millrace.simulation.fault;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.client.admin.QuorumOperator;
+import io.millrace.simulation.client.application.TopicLoad;
 import io.millrace.simulation.cluster.ReplicaStates;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
-import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
@@ -80,7 +80,7 @@ public final class FaultInjector {
   private final DiskTroubles disks;
 
   private final Incident.Context context;
-  private final List<ClientHistory> incidentClients = new ArrayList<>();
+  private final List<TopicLoad> incidentLoads = new ArrayList<>();
   private @Nullable Incident incident;
   private long lastFaultEndNanos;
   private @Nullable RollingUpgrade upgrade;
@@ -360,14 +360,14 @@ public final class FaultInjector {
   }
 
   /// The producers of the incidents that have a topic of their own.
-  public Stream<ClientHistory> incidentClients() {
-    return incidentClients.stream();
+  public Stream<TopicLoad> incidentLoads() {
+    return incidentLoads.stream();
   }
 
   private void begin(Incident next) {
     incident = next;
     if (next instanceof TopicIncident withTopic) {
-      incidentClients.add(withTopic.load.clients());
+      incidentLoads.add(withTopic.load);
     }
     next.begin();
   }
