@@ -56,6 +56,8 @@ class RunbookTest {
     assertThat(get(member.clients().admin().describeMetadataQuorum().quorumInfo()).voters())
         .hasSize(1);
     Await.until("all replicas", () -> cluster.run("health"), health -> health.exitCode() == 0);
+    // This cluster has no mirror. YearTest runs that step.
+    assertThat(runbook.removeLast()).startsWith("link resume");
     runbook.forEach(command -> online(cluster, command));
 
     assertThat(get(member.clients().admin().describeMetadataQuorum().quorumInfo()).voters())
