@@ -312,11 +312,9 @@ final class SharedWork {
 
   private void reportUnlistedLogs(Site site) {
     if (site.cluster.faultLog().restores().stream().anyMatch(it -> !it.wholeDisks())) {
-      Predicate<String> isShared =
-          folder -> program.topicNames().stream().anyMatch(Topology.sharedName(folder)::startsWith);
       site.cluster
           .nodes()
-          .forEach(node -> model.onUnlistedLogs(StoredLogs.strayRecords(node, isShared)));
+          .forEach(node -> model.onUnlistedLogs(StoredLogs.strayRecords(node, program::owns)));
     }
   }
 
