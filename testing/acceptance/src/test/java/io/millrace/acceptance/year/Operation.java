@@ -1,6 +1,7 @@
 package io.millrace.acceptance.year;
 
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -91,8 +92,22 @@ enum Operation {
     this.sections = List.of(sections);
   }
 
-  static List<Operation> possibleAt(Site site) {
-    return Stream.of(values()).filter(it -> it.precondition.test(site)).toList();
+  static Operation draw(Site site) {
+    return site.pick(
+        Stream.of(values())
+            .filter(it -> it.precondition.test(site))
+            .flatMap(it -> Collections.nCopies(it.weight(), it).stream())
+            .toList());
+  }
+
+  /// Higher for an operation that few shapes allow, or that has many variants.
+  private int weight() {
+    return switch (this) {
+      case DRILL, FAILOVER, ROLLBACK -> 3;
+      case FULL_DISK, DEAD_ZONE, LOST_CLUSTER, NEW_PASSWORD, LEAKED_KEY -> 2;
+      case DELETION, DEAD_BROKER, UNCLEAN_ELECTION -> 2;
+      default -> 1;
+    };
   }
 
   void run(Site site) throws IOException {

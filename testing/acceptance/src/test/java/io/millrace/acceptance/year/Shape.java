@@ -39,7 +39,7 @@ record Shape(
             draw.oneIn("smallDisks", 2),
             draw.oneIn("passwords", 2),
             draw.oneIn("tiered", 2),
-            draw.oneIn("linked", 4),
+            draw.oneIn("linked", 3),
             draw.oneIn("previousRelease", 5));
     if (!given.isEmpty()) {
       throw new IllegalArgumentException(given.keySet() + " is not in " + shape);

@@ -71,7 +71,7 @@ final class Year {
     boolean healthy = attempt(site, () -> Audit.checkApplications(site));
     for (int i = 0; i < length && healthy; i++) {
       site.random = random.split();
-      Operation operation = i < first.size() ? first.get(i) : site.pick(Operation.possibleAt(site));
+      Operation operation = i < first.size() ? first.get(i) : Operation.draw(site);
       operations.add(operation);
       site.log("=== %s. %s", operations.size(), operation);
       boolean done =
