@@ -89,7 +89,9 @@ final class ClusterRows {
         checkout("checkout", LoadShape.CHECKOUT, 33_334, CheckoutLoad::steady, FLOOR),
         checkout(
             "checkout-each", LoadShape.checkout(24, 24, 250, 0), 500, CheckoutLoad::steady, FLOOR),
-        checkout("checkout-kill", LoadShape.CHECKOUT, 33_334, CheckoutLoad::throughKill),
+        // In a second run, the restarted node would still be compiling its code.
+        checkout("checkout-kill", LoadShape.CHECKOUT, 33_334, CheckoutLoad::throughKill)
+            .withMaxRuns(1),
         cluster("transactions-small", each(TransactionalOrders::small))
             .titled(orders + "one producer commits one order per partition in each transaction"),
         cluster("transactions-pipeline", each(TransactionalOrders::pipeline))

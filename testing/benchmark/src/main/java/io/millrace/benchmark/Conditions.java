@@ -72,7 +72,7 @@ final class Conditions {
         "until JIT compilation settles, with no new run after %d s%s"
             .formatted(
                 seconds, seconds == kafkaSeconds ? "" : ", or " + kafkaSeconds + " s for Kafka"));
-    conditions.put("runs", "up to %d quiet ones each, in turns".formatted(runs));
+    conditions.put("runs", "up to %d quiet ones each".formatted(runs));
     conditions.put(
         "other_work",
         "at most %.0f %% of the machine%s"

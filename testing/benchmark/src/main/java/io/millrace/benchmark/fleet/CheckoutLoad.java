@@ -16,6 +16,7 @@ import io.millrace.toolkit.load.LoadRun;
 import io.millrace.toolkit.load.Step;
 import io.millrace.toolkit.load.client.LoadShape;
 import io.millrace.toolkit.load.client.Verdict;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 
@@ -46,7 +47,7 @@ public final class CheckoutLoad {
   }
 
   public Runner steady() {
-    return Runner.of(this::measure, run -> Unsaturated.forKafka(run, rate, at -> measure(run, at)));
+    return Runner.of(this::measure, this::measureUnsaturated);
   }
 
   /// Kills one node per run, as the orders begin. The longest latency is the gap. Kafka gets a rate
@@ -56,7 +57,7 @@ public final class CheckoutLoad {
         this::measure,
         run -> {
           if (killRate == 0 && run.isKafka()) {
-            Measurement search = Unsaturated.forKafka(run, rate, at -> measure(run, at));
+            Measurement search = measureUnsaturated(run);
             if (!(search.values().get(Metric.UNSATURATED_RECORDS_PER_SECOND)
                 instanceof Double carried)) {
               return search;
@@ -89,6 +90,14 @@ public final class CheckoutLoad {
                   killRate);
           return new Measurement(values, otherWork.share(), account());
         });
+  }
+
+  /// Workers with a commit interval run as many transactions at any rate.
+  private Measurement measureUnsaturated(Trial run) throws IOException {
+    Unsaturated.Probe probe = at -> measure(run, at);
+    return shape.commitIntervalMs() > 0
+        ? Unsaturated.withoutBacklogForKafka(run, rate, probe)
+        : Unsaturated.forKafka(run, rate, probe);
   }
 
   Measurement measure(Trial run) {

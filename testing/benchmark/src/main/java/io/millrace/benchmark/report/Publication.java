@@ -31,7 +31,7 @@ public final class Publication {
   private static final Map<String, String> PER_ROW =
       Map.of(
           "warm_up", "until JIT compilation settles, or a time limit that differs between rows",
-          "runs", "quiet ones, in turns; each workload has their number");
+          "runs", "quiet ones; each workload has their number");
 
   private final Report report;
   private final List<String> brokers;
@@ -130,7 +130,8 @@ public final class Publication {
     if (brokers.contains(KAFKA)) {
       page.append(
           "\nLatencies are those at the rate in the same row and column. Kafka's rate is halved until"
-              + " half a core is idle. CPU is measured at the workload's full rate.\n");
+              + " its p99 is below a second and, except for batched orders, half a core is idle."
+              + " CPU is measured at the workload's full rate.\n");
     }
     page.append("\n![The first metric of each row](%s.svg)\n\n## Workloads\n\n".formatted(NAME));
     for (Report.Row row : rows.values()) {

@@ -24,16 +24,32 @@ public final class Unsaturated {
 
   /// Measures at `rate`, and only Kafka also at a lower one.
   public static Measurement forKafka(Trial run, double rate, Probe probe) throws IOException {
+    return forKafka(run, rate, IDLE_CORES, probe);
+  }
+
+  /// For a load whose CPU time hardly falls with its rate: the machine need not become idle.
+  public static Measurement withoutBacklogForKafka(Trial run, double rate, Probe probe)
+      throws IOException {
+    return forKafka(run, rate, 0, probe);
+  }
+
+  private static Measurement forKafka(Trial run, double rate, double idleCores, Probe probe)
+      throws IOException {
     Measurement full = probe.at(rate);
-    return run.isKafka() && !run.isColdKafka(full) ? add(full, rate, probe) : full;
+    return run.isKafka() && !run.isColdKafka(full) ? add(full, rate, idleCores, probe) : full;
   }
 
   /// Adds nothing if no rate is carried.
   ///
   /// @param full measured at `rate`
   public static Measurement add(Measurement full, double rate, Probe probe) throws IOException {
+    return add(full, rate, IDLE_CORES, probe);
+  }
+
+  static Measurement add(Measurement full, double rate, double idleCores, Probe probe)
+      throws IOException {
     Measurement last = full;
-    for (int halvings = 1; !isCarried(last); halvings++) {
+    for (int halvings = 1; !isCarried(last, idleCores); halvings++) {
       if (halvings > MAX_HALVINGS || last.noisy(MAX_FOREIGN)) {
         return full.disturbedBy(last.foreign());
       }
@@ -44,8 +60,7 @@ public final class Unsaturated {
         .disturbedBy(last.foreign());
   }
 
-  private static boolean isCarried(Measurement step) {
-    return step.value(Metric.IDLE_CORES) >= IDLE_CORES
-        && step.value(Metric.P99_MS) < BACKLOG_P99_MS;
+  private static boolean isCarried(Measurement step, double idleCores) {
+    return step.value(Metric.IDLE_CORES) >= idleCores && step.value(Metric.P99_MS) < BACKLOG_P99_MS;
   }
 }

@@ -113,7 +113,7 @@ class PublicationTest {
     }
     assertThat(directory.resolve("benchmark-results.md"))
         .content()
-        .contains("- runs: quiet ones, in turns; each workload has their number\n")
+        .contains("- runs: quiet ones; each workload has their number\n")
         .contains("- `million`, 1 run:", "- `fan-out`, 1 run:");
   }
 

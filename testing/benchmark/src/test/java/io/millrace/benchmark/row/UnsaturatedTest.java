@@ -33,6 +33,13 @@ class UnsaturatedTest {
   }
 
   @Test
+  void onlyTheBacklogLowersTheRateIfNoIdleCpuIsRequired() throws IOException {
+    Measurement result = Unsaturated.add(run(300_000, 0), 300_000, 0, rate -> run(rate, 0));
+
+    assertThat(result.value(Metric.UNSATURATED_RECORDS_PER_SECOND)).isEqualTo(75_000);
+  }
+
+  @Test
   void aDisturbedStepMakesTheRunNoisy() throws IOException {
     Measurement result =
         Unsaturated.add(run(4_000, 0.1), 4_000, rate -> run(rate, 1).withForeign(0.2));
