@@ -55,6 +55,7 @@ public final class CatalogRecovery {
   public record Result(
       int generation,
       boolean hasManifest,
+      boolean isLatestManifestDamaged,
       int divergentEpoch,
       long deletedBelow,
       List<RemoteLogSegmentMetadata> vanished,
@@ -340,6 +341,7 @@ public final class CatalogRecovery {
                     new Result(
                         generation,
                         stored.manifest().isPresent(),
+                        damagedEpoch >= 0,
                         divergentEpoch(),
                         stored.deletedBelow(),
                         now.lost(),

@@ -124,10 +124,17 @@ final class Gaps implements Duty {
 
   private void onRecovered(CatalogRecovery.Result result, Completion<Done> then) {
     saving = false;
+    TierView view = reign.view();
+    if (result.isLatestManifestDamaged() && view != null && lacksTrashedSegments(view)) {
+      // That manifest may be their only list, and be readable later, so it must not be replaced.
+      then.onFailed(
+          new IOException(
+              "the catalog lacks segments that the trash keeps, and the latest manifest is damaged. Put it back, or give them up with millrace trash purge"));
+      return;
+    }
     reconciled = result.generation();
     undonePending = result.undonePending();
     divergentEpoch = Math.max(divergentEpoch, result.divergentEpoch());
-    TierView view = reign.view();
     if (view == null || !isReconciled() || !hasGap(view)) {
       then.onDone(Done.DONE);
       return;
@@ -150,6 +157,14 @@ final class Gaps implements Duty {
               RemoteSegment.metadataOf(view.segments().all()),
               reign.then(found -> onCompared(found, then), then));
     }
+  }
+
+  /// A catalog loses its oldest records first, so the first offset in the trash shows a loss.
+  private static boolean lacksTrashedSegments(TierView view) {
+    long first = view.trashedFrom();
+    return first < view.log().logStartOffset()
+        && view.segments().all().stream()
+            .noneMatch(it -> it.isLive() && it.startOffset() <= first && first < it.endOffset());
   }
 
   private void onCompared(StoreMetadata.Comparison found, Completion<Done> then) {
