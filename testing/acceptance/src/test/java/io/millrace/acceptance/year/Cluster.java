@@ -314,6 +314,11 @@ final class Cluster implements AutoCloseable {
 
   /// The partitions of all topics, including internal ones.
   Map<TopicPartition, TopicPartitionInfo> partitions() {
+    // One broker may still list a topic that another has deleted.
+    return Wait.until("the listed topics are described", this::describeTopics, _ -> true);
+  }
+
+  private Map<TopicPartition, TopicPartitionInfo> describeTopics() {
     var admin = administrator().admin();
     var names = Clients.get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
     Map<TopicPartition, TopicPartitionInfo> all =
@@ -339,7 +344,7 @@ final class Cluster implements AutoCloseable {
     Callable<Map<TopicPartition, Long>> query =
         () -> {
           var wanted =
-              partitions().keySet().stream()
+              describeTopics().keySet().stream()
                   .filter(it -> topics.contains(it.topic()))
                   .collect(toMap(it -> it, _ -> spec));
           return Clients.get(administrator().admin().listOffsets(wanted).all()).entrySet().stream()
