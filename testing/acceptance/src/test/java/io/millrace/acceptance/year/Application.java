@@ -2,6 +2,7 @@ package io.millrace.acceptance.year;
 
 import io.millrace.acceptance.harness.Await;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -25,6 +26,7 @@ final class Application {
   private final String name;
   private final Thread thread;
   private final AtomicLong rounds = new AtomicLong();
+  private final AtomicInteger failures = new AtomicInteger();
   private volatile long hurriedRounds;
   private volatile long maxRounds = Long.MAX_VALUE;
   private volatile boolean stopping;
@@ -42,6 +44,7 @@ final class Application {
         repeat(client);
       } catch (RuntimeException | AssertionError e) {
         if (!stopping) {
+          failures.incrementAndGet();
           site.log("%s restarts after %s", name, e);
           LockSupport.parkNanos(PAUSE.toNanos());
         }
@@ -78,6 +81,10 @@ final class Application {
     hurriedRounds = rounds.get() + count;
     maxRounds = thenRest ? hurriedRounds : Long.MAX_VALUE;
     LockSupport.unpark(thread);
+  }
+
+  int failures() {
+    return failures.get();
   }
 
   void awaitRounds() {

@@ -27,6 +27,7 @@ final class Applications {
   static final String JOBS = "jobs";
 
   static final List<String> TOPICS = List.of(ORDERS, STOCK, EVENTS, JOBS);
+  static final List<String> NOT_COMPACTED = List.of(ORDERS, EVENTS, JOBS);
   static final String QUEUE = "senders";
 
   private final Site site;
@@ -73,12 +74,17 @@ final class Applications {
   /// received all records.
   void rest() {
     advance(writers, 3, true);
-    for (String topic : List.of(ORDERS, EVENTS, JOBS)) {
+    for (String topic : NOT_COMPACTED) {
       Wait.until(
           "all records of " + topic + " are delivered",
           () -> site.ledger.undelivered(topic).stream().findFirst(),
           Optional::isEmpty);
     }
+  }
+
+  /// The number of errors after which the running producers were created again.
+  int producerFailures() {
+    return writers.stream().mapToInt(Application::failures).sum();
   }
 
   private static void advance(List<Application> some, int rounds, boolean thenRest) {

@@ -130,20 +130,4 @@ final class Audit {
   private static String kind(JsonNode problem) {
     return problem.path("kind").asText();
   }
-
-  /// No broker may keep the log of a partition that it does not replicate.
-  static void checkDisks(Cluster cluster) {
-    for (Host host : cluster.brokers()) {
-      Wait.until(host + " frees its disks", () -> surplusLogs(cluster, host), List::isEmpty);
-    }
-  }
-
-  private static List<String> surplusLogs(Cluster cluster, Host host) {
-    var replicas = cluster.replicasOn(host).stream().map(TopicPartition::toString).toList();
-    return host.folders()
-        .map(it -> it.getFileName().toString())
-        .filter(it -> it.matches(".+-(\\d+|delete|future)") && !it.startsWith("__cluster_metadata"))
-        .filter(it -> !replicas.contains(it))
-        .toList();
-  }
 }

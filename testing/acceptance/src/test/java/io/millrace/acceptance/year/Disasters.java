@@ -25,7 +25,8 @@ final class Disasters {
     String[] copies = brokers.stream().map(it -> "--from=" + it.disk(0)).toArray(String[]::new);
     var recovery = runbook.command("quorum recover -c server.properties --execute", copies);
     lost.forEach(Host::kill);
-    lost.forEach(Host::replaceDisks);
+    List<Host> emptied = lost.subList(0, 1 + site.random.nextInt(lost.size()));
+    emptied.forEach(Host::replaceDisks);
     cluster.awaitProblem("no_controller");
     assertThat(voter.command(recovery).run().err()).contains("is running");
     cluster.hosts.forEach(Host::kill);
@@ -35,7 +36,8 @@ final class Disasters {
     site.log("%s", voter.command(recovery).run().expectSuccess().out());
     voter.start();
     brokers.forEach(Host::start);
-    lost.forEach(it -> it.start("--cluster-id", cluster.id(), "--no-initial-controllers"));
+    emptied.forEach(it -> it.start("--cluster-id", cluster.id(), "--no-initial-controllers"));
+    lost.stream().filter(it -> !emptied.contains(it)).forEach(Disasters::startFormerVoter);
     cluster.hosts.forEach(Host::awaitReady);
     for (Host host : lost) {
       runbook.with("2", host.id).with("host2:9093", cluster.controllerEndpoint(host));
@@ -45,6 +47,13 @@ final class Disasters {
     if (site.mirror != null) {
       site.mirror.awaitProblem("link_failing");
       runbook.with("us", site.mirror.name).run("link resume");
+    }
+  }
+
+  /// It may stop once, if it has later metadata than the recovered voter.
+  private static void startFormerVoter(Host host) {
+    if (!host.start().becomesReady()) {
+      host.start();
     }
   }
 

@@ -115,8 +115,13 @@ final class Host {
   }
 
   void awaitReady() {
+    assertThat(becomesReady()).as(() -> this + " has exited:\n" + output()).isTrue();
+  }
+
+  /// Waits until the node is ready, or has exited.
+  boolean becomesReady() {
     Wait.until(this + " is ready", () -> !isRunning() || output().contains("ready on"));
-    assertThat(isRunning()).as(() -> this + " has exited:\n" + output()).isTrue();
+    return isRunning();
   }
 
   boolean isRunning() {

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,15 @@ final class Ledger {
           record.offset(),
           record.key(),
           Objects.hashCode(record.value()));
+    }
+
+    static Entry of(int partition, Record stored) {
+      return new Entry(
+          Long.parseLong(Utils.utf8(stored.headers()[0].value())),
+          partition,
+          stored.offset(),
+          Utils.utf8(stored.key()),
+          stored.hasValue() ? Utils.utf8(stored.value()).hashCode() : 0);
     }
   }
 

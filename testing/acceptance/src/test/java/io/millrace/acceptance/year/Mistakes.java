@@ -11,8 +11,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /// Changes that remove records or offsets by mistake, and their undo.
 final class Mistakes {
-  private static final List<String> NOT_COMPACTED =
-      List.of(Applications.ORDERS, Applications.EVENTS);
+  /// The topics that the group reads, and that keep all their records.
+  private static final List<String> LOGS = List.of(Applications.ORDERS, Applications.EVENTS);
 
   private Mistakes() {}
 
@@ -49,7 +49,7 @@ final class Mistakes {
   }
 
   static void trim(Site site, Runbook runbook) {
-    String topic = site.pick(NOT_COMPACTED);
+    String topic = site.pick(LOGS);
     Links.awaitMirrored(site);
     var starts = site.primary.offsets(List.of(topic), OffsetSpec.earliest());
     var first = new TopicPartition(topic, 0);
@@ -62,7 +62,7 @@ final class Mistakes {
   }
 
   static void shortenRetention(Site site, Runbook runbook) {
-    String topic = site.pick(NOT_COMPACTED);
+    String topic = site.pick(LOGS);
     withConsent(site, "loses-records", "config set topic " + topic + " retention.ms=7");
     awaitEntry(site, topic, "retention");
     runbook.with("orders", topic).run("config set");
@@ -71,7 +71,7 @@ final class Mistakes {
   }
 
   static void compact(Site site, Runbook runbook) {
-    String topic = site.pick(NOT_COMPACTED);
+    String topic = site.pick(LOGS);
     site.primary.run("config set topic %s segment.ms=5000", topic);
     withConsent(site, "loses-records", "config set topic " + topic + " cleanup.policy=compact");
     boolean tiered = Setup.tieredTopics(site).contains(topic);

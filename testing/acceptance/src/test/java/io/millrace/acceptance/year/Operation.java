@@ -1,5 +1,7 @@
 package io.millrace.acceptance.year;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -111,6 +113,21 @@ enum Operation {
   }
 
   void run(Site site) throws IOException {
+    int failures = site.applications.producerFailures();
     steps.run(site, new Runbook(site, sections.getFirst()));
+    if (isPlanned()) {
+      site.applications.awaitWrites();
+      assertThat(site.applications.producerFailures())
+          .as("the producers' errors")
+          .isEqualTo(failures);
+    }
+  }
+
+  /// Maintenance, during which no producer may get an error.
+  private boolean isPlanned() {
+    return switch (this) {
+      case RESTART, UPGRADE, ROLLBACK, NEW_BROKER, DRAIN, NEW_PARTITION, BACKUP, RENEWAL -> true;
+      default -> false;
+    };
   }
 }

@@ -50,7 +50,7 @@ final class Scaling {
     runbook.with("4", host.id);
     runbook.runRepeatable("broker drain");
     Wait.until(host + " has no replicas", () -> site.primary.replicasOn(host), List::isEmpty);
-    Audit.checkDisks(site.primary);
+    Replicas.checkFreed(site.primary);
     if (host.controller) {
       runbook.run("broker uncordon", Integer.toString(host.id));
       balance(site);

@@ -109,10 +109,12 @@ final class Year {
     // Reading the archive takes seconds.
     var others = site.otherTopics.stream().filter(it -> last || !it.equals(Setup.ARCHIVE)).toList();
     attempt(site, () -> Audit.compare(site, others));
+    attempt(site, () -> Replicas.checkRecords(site, Applications.NOT_COMPACTED));
+    attempt(site, () -> Replicas.checkRecords(site, others));
     attempt(site, () -> Credentials.checkWithdrawn(site));
     for (Cluster cluster : site.clusters()) {
       attempt(site, () -> audit.checkHealth(cluster));
-      attempt(site, () -> Audit.checkDisks(cluster));
+      attempt(site, () -> Replicas.checkFreed(cluster));
     }
     return true;
   }
