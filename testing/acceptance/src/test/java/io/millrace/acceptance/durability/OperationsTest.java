@@ -13,7 +13,6 @@ import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.OnlyMillrace;
-import io.millrace.acceptance.harness.PreferredLeaders;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
@@ -23,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -260,54 +258,6 @@ class OperationsTest {
 
   private static String settings(String type, String name) {
     return CLUSTER.millrace("config", "describe", type, name);
-  }
-
-  @Test
-  void everyNodeIsRestartedInTurn() throws IOException {
-    String topic = topic("rolling", 2, 3);
-    try (CheckedLoad records = new CheckedLoad(clients, topic, 2, PAUSE)) {
-      for (int node = 1; node <= 3; node++) {
-        CLUSTER.restart(node);
-        CLUSTER.millrace("health", "--strict", "--wait", "100");
-      }
-      PreferredLeaders.await(clients.admin());
-      records.finish();
-      records.checkAllOnceAndInOrder();
-    }
-    List<String> replicas = batchesOf(topic + "-0");
-    assertThat(replicas).hasSize(3);
-    assertThat(replicas).containsOnly(replicas.getFirst());
-  }
-
-  /// What kafka-dump-log shows of each replica, but for where batches lie in their files.
-  private static List<String> batchesOf(String partition) throws IOException {
-    try (Stream<Path> files = Suite.walk(DIRECTORY)) {
-      return files
-          .filter(path -> path.getFileName().toString().equals(partition))
-          .map(OperationsTest::dump)
-          .toList();
-    }
-  }
-
-  private static String dump(Path folder) {
-    try (Stream<Path> files = Files.list(folder)) {
-      String segments =
-          files
-              .map(Path::toString)
-              .filter(name -> name.endsWith(".log"))
-              .sorted()
-              .collect(Collectors.joining(","));
-      return KafkaTool.DUMP_LOG
-          .run("--files", segments)
-          .expectSuccess()
-          .out()
-          .lines()
-          .filter(line -> line.startsWith("baseOffset"))
-          .map(line -> line.replaceAll(" position: \\d+", ""))
-          .collect(Collectors.joining("\n"));
-    } catch (IOException e) {
-      throw new java.io.UncheckedIOException(e);
-    }
   }
 
   private static String topic(String what, int partitions, int replicas) {

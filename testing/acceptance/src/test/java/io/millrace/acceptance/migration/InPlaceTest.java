@@ -11,7 +11,10 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -76,6 +79,24 @@ class InPlaceTest {
       }
       node.stop();
       DumpLog.readsEverythingIn(node.logDirs());
+    }
+  }
+
+  @Test
+  void kafkaOpensADirectoryWithATrashAndLeavesItIntact() {
+    try (var node =
+        NodeProcess.single(1).with("auto.create.topics.enable", "false").formattedByKafka()) {
+      node.serve(Software.MILLRACE);
+      String topic = node.clients().topic("deleted", 1);
+      node.clients().produce(1, _ -> new ProducerRecord<>(topic, "kept"));
+      Clients.get(node.clients().admin().deleteTopics(List.of(topic)).all());
+      node.stop();
+
+      node.serve(Software.KAFKA).stop();
+
+      node.serve(Software.MILLRACE);
+      node.succeed("trash restore " + topic + " --execute");
+      assertThat(node.clients().readAll(topic)).map(ConsumerRecord::value).containsExactly("kept");
     }
   }
 }
