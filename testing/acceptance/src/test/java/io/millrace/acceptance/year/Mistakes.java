@@ -74,6 +74,7 @@ final class Mistakes {
     String topic = site.pick(LOGS);
     site.primary.run("config set topic %s segment.ms=5000", topic);
     withConsent(site, "loses-records", "config set topic " + topic + " cleanup.policy=compact");
+    site.onceCompacted.add(topic);
     boolean tiered = Setup.tieredTopics(site).contains(topic);
     if (tiered) {
       // Its compaction must wait, so the audit requires all records in the topic itself.
@@ -125,8 +126,9 @@ final class Mistakes {
     site.ledger.required(topic).forEach(it -> site.ledger.require(copy, it));
     boolean interrupted = runbook.with("orders", topic).maybeInterrupt("trash restore");
     Program.Ended restore = runbook.attempt("trash restore");
-    if (cause.equals("compaction") && restore.err().contains("--accept loses-records")) {
-      // Restarted replicas may assume gaps in their copies. The ledger still requires all records.
+    if (site.onceCompacted.contains(topic) && restore.err().contains("known to be complete")) {
+      // A new or restarted replica cannot tell whether another one has the records of its gaps.
+      // The ledger still requires all records.
       restore = runbook.attempt("trash restore", "--accept", "loses-records");
     }
     if (interrupted && restore.exitCode() != 0) {

@@ -44,6 +44,9 @@ final class Site implements AutoCloseable {
   /// Topics that the first cluster has besides the applications'.
   final Set<String> otherTopics = new TreeSet<>();
 
+  /// Topics that have gaps from a mistaken compaction.
+  final Set<String> onceCompacted = new TreeSet<>();
+
   /// The acknowledged offsets of [Audit#IDLE_GROUP].
   final Map<TopicPartition, Long> committed = new HashMap<>();
 
