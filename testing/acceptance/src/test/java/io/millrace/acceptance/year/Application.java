@@ -18,6 +18,11 @@ final class Application {
     /// @return false if there was none
     boolean round();
 
+    /// The time to wait after a round that took this long.
+    default Duration pause(Duration round) {
+      return PAUSE;
+    }
+
     @Override
     void close();
   }
@@ -56,11 +61,13 @@ final class Application {
     setInterruptible(true);
     try {
       while (!stopping) {
+        long startNs = System.nanoTime();
         if (rounds.get() < maxRounds && client.round()) {
           rounds.incrementAndGet();
         }
         if (rounds.get() >= hurriedRounds) {
-          LockSupport.parkNanos(PAUSE.toNanos());
+          LockSupport.parkNanos(
+              client.pause(Duration.ofNanos(System.nanoTime() - startNs)).toNanos());
         }
       }
     } finally {

@@ -51,6 +51,12 @@ final class Writer implements Application.Client {
     return true;
   }
 
+  /// A constant rate would leave a slow machine too little time for the operation.
+  @Override
+  public Duration pause(Duration round) {
+    return Duration.ofMillis(Math.clamp(15 * round.toMillis(), 1000, 4000));
+  }
+
   void write(List<Ledger.Draft> drafts) {
     if (transactional) {
       if (rounds++ == 0) {
