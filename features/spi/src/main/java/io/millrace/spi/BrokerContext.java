@@ -1,5 +1,7 @@
 package io.millrace.spi;
 
+import io.millrace.admin.change.Change;
+import io.millrace.admin.plan.Review;
 import io.millrace.coordination.group.GroupCoordinatorHost;
 import io.millrace.coordination.share.ShareCoordinatorHost;
 import io.millrace.coordination.transaction.TransactionCoordinator;
@@ -29,6 +31,8 @@ import org.apache.kafka.image.MetadataImage;
 /// @param brokers opens connections to brokers, usually for a `BrokerClient`
 /// @param clientImage the metadata that clients see
 /// @param localApis calls this broker's Kafka API handlers with the node's own identity
+/// @param review the risks of a change, as far as the metadata shows them. Requests through
+///   `localApis` need no consent, so their sender must ask for it
 public record BrokerContext(
     World world,
     int nodeId,
@@ -47,6 +51,7 @@ public record BrokerContext(
     Authorization authorization,
     List<ClientListener> listeners,
     Function<ApiMessage, CompletableFuture<ApiMessage>> localApis,
+    Function<Change, Review> review,
     EventLoop dutyLoop) {
 
   /// A broker's effective settings at one moment.

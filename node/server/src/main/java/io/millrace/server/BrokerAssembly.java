@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.admin.change.Usage;
 import io.millrace.config.ConfigView;
 import io.millrace.config.EffectiveConfig;
 import io.millrace.config.ModuleKeys;
@@ -11,6 +12,8 @@ import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.management.hot.HotPartitions;
+import io.millrace.management.review.MetadataFacts;
+import io.millrace.management.review.Reviewer;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.network.request.connection.ApiTable;
@@ -196,6 +199,9 @@ final class BrokerAssembly {
             authorization,
             listeners,
             request -> local.askAsNode(configs.node().listeners().interBroker(), request),
+            change ->
+                Reviewer.review(
+                    change, new MetadataFacts(quorum.image(), configs.node()), Usage.UNKNOWN),
             dutyLoop);
     Features.ALL.forEach(feature -> features.add(feature.create(context)));
     features.add(new DiskSupervisor(context, configs.node().metadataLogDir(), metadataDisk));

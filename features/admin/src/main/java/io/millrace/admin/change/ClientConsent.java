@@ -12,7 +12,7 @@ public final class ClientConsent {
   private static final String MARKER = "accept=";
   private static final Pattern ADMIN =
       Pattern.compile("adminclient-\\d+|console-\\d+|millrace-cli");
-  private static final Pattern BROKER = Pattern.compile("management-\\d+");
+  private static final Pattern BROKER = Pattern.compile("(management|forwarding)-\\d+");
 
   private ClientConsent() {}
 
@@ -40,6 +40,7 @@ public final class ClientConsent {
   }
 
   /// A broker's own request applies a change that it has reviewed, or copies offsets for a link.
+  /// Those for a controller on another node carry the id of the forwarding connection.
   public static boolean isBroker(String clientId) {
     return BROKER.matcher(clientId).matches();
   }

@@ -2,6 +2,8 @@ package io.millrace.tiering.backup;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.millrace.admin.change.Change;
+import io.millrace.admin.plan.Review;
 import io.millrace.peer.BrokerClient;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
@@ -30,6 +32,7 @@ public record BackupHost(
     String clusterId,
     Supplier<MetadataImage> image,
     Function<ApiMessage, CompletableFuture<ApiMessage>> apis,
+    Function<Change, Review> review,
     BrokerFanOut brokers,
     MetadataRows rows,
     BackupSecrets secrets,

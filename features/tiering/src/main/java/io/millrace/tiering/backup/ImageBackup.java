@@ -137,7 +137,7 @@ record ImageBackup(MetadataImage image, BackupSecrets secrets, Entropy entropy) 
             boolean secret = Secrets.has(key);
             if (secret && !secrets.cipher().hasKey()) {
               omitted.add(key);
-            } else if (!key.equals(MetadataRestores.CONFIRMED)) {
+            } else if (!isTemporary(key)) {
               items.add(
                   new BackupItem.Setting(
                       resource.type(),
@@ -148,6 +148,11 @@ record ImageBackup(MetadataImage image, BackupSecrets secrets, Entropy entropy) 
             }
           });
     }
+  }
+
+  /// Whether a setting describes one incident or one switch of a link, and must not return.
+  static boolean isTemporary(String key) {
+    return key.equals(MetadataRestores.CONFIRMED) || key.startsWith("rebootstrap.");
   }
 
   private List<String> lacks(BackupContents contents, List<String> omitted) {

@@ -25,7 +25,7 @@ record RestoreHandler(Supplier<BackupHost> hosts)
         request.contents().offsets().stream().map(OffsetReader.Group::of).distinct().toList();
     return host.retry(() -> new OffsetReader(host).read(groups))
         .thenApply(committed ->
-            new RestorePlanner(host.image().get(), host.secrets(), committed)
+            new RestorePlanner(host.image().get(), host.secrets(), host.review(), committed)
                 .plan(request, host.hasAuthorizer()))
         .thenCompose(plan ->
             host.forEach(

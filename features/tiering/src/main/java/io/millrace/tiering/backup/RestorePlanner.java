@@ -1,5 +1,7 @@
 package io.millrace.tiering.backup;
 
+import io.millrace.admin.change.Change;
+import io.millrace.admin.change.Resources;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.recovery.BackupContents;
@@ -10,6 +12,7 @@ import io.millrace.admin.text.Secrets;
 import io.millrace.metadata.controller.TopicOrigin;
 import io.millrace.metadata.identity.CertificateId;
 import io.millrace.metadata.identity.ClusterIncarnation;
+import io.millrace.metadata.identity.TopicDeletion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.config.ConfigResource;
@@ -38,13 +43,19 @@ final class RestorePlanner {
 
   private final MetadataImage image;
   private final BackupSecrets secrets;
+  private final Function<Change, Review> review;
   private final Set<BackupItem.Acl> acls;
   private final Map<String, Long> offsets = new HashMap<>();
 
   /// @param committed the cluster's offsets of the backup's groups
-  RestorePlanner(MetadataImage image, BackupSecrets secrets, List<BackupItem.Offset> committed) {
+  RestorePlanner(
+      MetadataImage image,
+      BackupSecrets secrets,
+      Function<Change, Review> review,
+      List<BackupItem.Offset> committed) {
     this.image = image;
     this.secrets = secrets;
+    this.review = review;
     this.acls = new HashSet<>(ImageBackup.acls(image));
     committed.forEach(it -> offsets.put(it.describe(), it.offset()));
   }
@@ -56,6 +67,10 @@ final class RestorePlanner {
     List<BackupItem> absent = new ArrayList<>();
     List<String> different = new ArrayList<>();
     for (BackupItem item : request.contents().items()) {
+      if (item instanceof BackupItem.Setting setting && ImageBackup.isTemporary(setting.key())) {
+        // The backups of release 0.7 may have them.
+        continue;
+      }
       switch (!inUse && raisesMinIsr(item) ? State.MISSING : stateOf(item)) {
         case MISSING ->
             absent.add(
@@ -69,8 +84,11 @@ final class RestorePlanner {
       }
     }
     var missing = BackupContents.of(absent);
+    var own = new Review(refusals(missing, hasAuthorizer), risks(missing, inUse));
     return new RestorePlan(
-        missing, different, new Review(refusals(missing, hasAuthorizer), risks(missing, inUse)));
+        missing,
+        different,
+        own.and(inUse ? reviewDefaults(missing) : Review.SAFE).and(reviewDeleted(missing)));
   }
 
   /// The controller gives every new cluster a value, so this default is never absent.
@@ -177,9 +195,7 @@ final class RestorePlanner {
               "The cluster is in use, and gets users or ACLs that may have been removed on purpose."));
     }
     for (BackupItem.Setting setting : missing.settings()) {
-      if (inUse
-          && setting.isBrokerDefault()
-          && setting.key().matches("log\\.(retention|cleanup)\\..*")) {
+      if (inUse && setting.isBrokerDefault() && isCleanup(setting)) {
         risks.add(
             Risk.of(
                 Risk.Kind.LOSES_RECORDS,
@@ -199,5 +215,35 @@ final class RestorePlanner {
       }
     }
     return risks.stream().map(Risk::requiringConsent).toList();
+  }
+
+  private static boolean isCleanup(BackupItem.Setting setting) {
+    return setting.key().matches("log\\.(retention|cleanup)\\..*");
+  }
+
+  /// The other broker defaults have the risks that they have in `config set`.
+  private Review reviewDefaults(BackupContents missing) {
+    Map<String, String> values = new TreeMap<>();
+    missing.settings().stream()
+        .filter(it -> it.isBrokerDefault() && !it.encrypted() && !isCleanup(it))
+        .forEach(it -> values.put(it.key(), it.value()));
+    return values.isEmpty()
+        ? Review.SAFE
+        : review.apply(new Change.Configure(Resources.CLUSTER, values, List.of()));
+  }
+
+  /// An empty topic would be in the way of the undo.
+  private Review reviewDeleted(BackupContents missing) {
+    Set<String> deleted = new HashSet<>();
+    TopicDeletion.TABLE.keys(image).forEach(it -> deleted.add(it.toString()));
+    return Review.of(
+        missing.topics().stream()
+            .filter(it -> deleted.contains(it.id()))
+            .map(it ->
+                Risk.of(
+                    Risk.Kind.LOSES_RECORDS,
+                    it.describe(),
+                    "It was deleted in this cluster, and returns empty. If millrace trash list has it, restore it from there first."))
+            .toList());
   }
 }

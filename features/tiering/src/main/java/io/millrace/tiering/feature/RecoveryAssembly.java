@@ -54,6 +54,7 @@ final class RecoveryAssembly implements FeatureInstance {
         quorum.clusterId(),
         quorum::image,
         broker.localApis(),
+        broker.review(),
         new BrokerFanOut(
             broker.nodeId(), quorum::image, broker.brokers(), loop, BackupHost.TIMEOUT_MS),
         new MetadataRows(quorum.controllerChannel(), loop),

@@ -95,10 +95,10 @@ public record ConsentCheck(Reviewer reviewer, Authorization authorization) {
   }
 
   private boolean isFromBroker(Request request, ApiMessage body) {
-    if (request.listener() == Request.ListenerRole.CONTROLLER) {
-      return body instanceof IncrementalAlterConfigsRequestData update && LinkUpdate.isIn(update);
-    }
     return request.caller().isNode()
+        || (request.listener() == Request.ListenerRole.CONTROLLER
+            && body instanceof IncrementalAlterConfigsRequestData update
+            && LinkUpdate.isIn(update))
         || (ClientConsent.isBroker(clientId(request))
             && authorization.allowsOnCluster(
                 request.caller(), AclOperation.CLUSTER_ACTION, Authorization.Refusal.QUIET));

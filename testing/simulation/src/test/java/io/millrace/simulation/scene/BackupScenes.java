@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.change.Resources;
 import io.millrace.admin.recovery.Backup;
+import io.millrace.admin.recovery.BackupContents;
 import io.millrace.admin.recovery.BackupItem;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.recovery.RecoveryOperations.RestoreRequest;
@@ -97,6 +99,55 @@ public final class BackupScenes {
     assertThatThrownBy(() -> restore(scene.west, scene.backUp(), _ -> true))
         .hasMessageContaining("--accept loses-records");
     assertThat(scene.west.cluster.image().topics().getTopic("orders")).isNull();
+  }
+
+  /// The first broker applies a restore. After its restart, another node is the active controller.
+  public static void aRiskyDefaultIsRestoredWithConsentThroughARemoteController() {
+    var c = new TrashCluster(3, Map.of("change.consent.required", "true"), Map.of());
+    c.stop(1);
+    c.startStoppedNodes();
+    assertThatThrownBy(
+            () -> c.site.apply(RecoveryOperations.RESTORE, withDefault("trash.enable", "false")))
+        .hasMessageContaining("--accept weakens-guarantee");
+
+    c.site.apply(
+        RecoveryOperations.RESTORE, withDefault("trash.enable", "false", "weakens-guarantee"));
+
+    c.run(1);
+    assertThat(defaults(c.site)).containsEntry("trash.enable", "false");
+  }
+
+  public static void theSettingsOfALinkSwitchDoNotReturn() {
+    var scene = withGroups();
+    scene
+        .source
+        .set(ConfigResource.Type.BROKER, "", "rebootstrap.principals", "User:a")
+        .maybeThrow();
+    assertThat(scene.backUp().encode()).doesNotContain("rebootstrap");
+
+    scene.west.apply(RecoveryOperations.RESTORE, withDefault("rebootstrap.principals", "User:a"));
+
+    assertThat(defaults(scene.west)).doesNotContainKey("rebootstrap.principals");
+  }
+
+  public static void thePlanPointsToTheTrashOfADeletedTopic() {
+    var scene = withGroups();
+    Backup backup = scene.backUp();
+    scene.source.deleteTopic("orders");
+
+    var request = new RestoreRequest(backup.incarnationId(), backup.contents(), null, List.of());
+
+    assertThat(scene.east.read(RecoveryOperations.RESTORE, request).review().risks())
+        .anyMatch(it -> it.resource().equals("topic orders") && it.detail().contains("trash list"));
+  }
+
+  private static RestoreRequest withDefault(String key, String value, String... accept) {
+    var setting = new BackupItem.Setting(ConfigResource.Type.BROKER, "", key, value, false);
+    return new RestoreRequest("other", BackupContents.of(List.of(setting)), null, List.of(accept));
+  }
+
+  private static Map<String, String> defaults(Site site) {
+    return site.cluster.image().configs().configMapForResource(Resources.CLUSTER);
   }
 
   public static void credentialsLeaveABrokerOnlyEncrypted() {
