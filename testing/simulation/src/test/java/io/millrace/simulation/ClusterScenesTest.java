@@ -10,6 +10,7 @@ import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
 import io.millrace.simulation.scene.BusyLoopScenes;
 import io.millrace.simulation.scene.CrashedReplicaScenes;
+import io.millrace.simulation.scene.DelayedUndoScenes;
 import io.millrace.simulation.scene.DroppedPacketScenes;
 import io.millrace.simulation.scene.ErasureScenes;
 import io.millrace.simulation.scene.FencingScenes;
@@ -162,6 +163,7 @@ class ClusterScenesTest {
         MissedDeletionScenes.class,
         SafeRestoreScenes.class,
         RestoreSourceScenes.class,
+        DelayedUndoScenes.class,
         TrashTransactionScenes.class);
   }
 

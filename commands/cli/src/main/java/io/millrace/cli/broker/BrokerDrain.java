@@ -1,13 +1,19 @@
 package io.millrace.cli.broker;
 
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.balance.Balancer;
 import io.millrace.admin.balance.Goals;
 import io.millrace.admin.balance.Plan;
 import io.millrace.admin.balance.TrafficMeter;
+import io.millrace.admin.client.Futures;
+import io.millrace.admin.trash.TrashEntry;
+import io.millrace.admin.trash.TrashOperations;
 import io.millrace.cli.reassign.DiskMark;
 import io.millrace.cli.reassign.PlannedCommand;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
+import io.millrace.toolkit.TerminalText;
 import io.millrace.toolkit.reassign.DrainRounds;
 import io.millrace.toolkit.reassign.ObservedCluster;
 import io.millrace.toolkit.reassign.Reassignment;
@@ -17,6 +23,8 @@ import java.util.List;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -29,6 +37,8 @@ import picocli.CommandLine.Parameters;
       "Prints the plan; --execute applies it."
     })
 public final class BrokerDrain extends PlannedCommand {
+  private static final int TRASH_TIMEOUT_MS = 12_000;
+
   @Parameters(paramLabel = "ID", description = "The broker.")
   int id;
 
@@ -42,6 +52,9 @@ public final class BrokerDrain extends PlannedCommand {
   protected int run(Admin admin) {
     ObservedCluster cluster = ObservedCluster.of(admin);
     boolean alive = !cluster.broker(id).isFenced();
+    if (alive) {
+      warnOfTrash(admin);
+    }
     if (!execution.execute) {
       return finish(admin, plan(admin, cluster));
     }
@@ -59,6 +72,33 @@ public final class BrokerDrain extends PlannedCommand {
             Reassignment::pause)
         .run();
     return ExitCode.OK;
+  }
+
+  /// The trash does not move with the replicas.
+  private void warnOfTrash(Admin admin) {
+    List<TrashEntry> entries;
+    try {
+      entries =
+          Futures.get(
+                  new ManagementClient(admin, TRASH_TIMEOUT_MS)
+                      .read(TrashOperations.LIST, new NoParameters()))
+              .dependentOn(id);
+    } catch (InvalidTopicException _) {
+      // Kafka has no trash.
+      return;
+    } catch (ApiException e) {
+      console.note("The trash of broker " + id + " is unknown: " + e.getMessage());
+      return;
+    }
+    if (!entries.isEmpty()) {
+      console.note(
+          TerminalText.oneLine(
+              "Only broker %d has records or offsets of %s in the trash, such as %s. A drain does not move them. Restore them before you remove the broker: millrace trash list"
+                  .formatted(
+                      id,
+                      entries.size() == 1 ? "1 entry" : entries.size() + " entries",
+                      entries.getFirst().resource())));
+    }
   }
 
   private Plan plan(Admin admin, ObservedCluster cluster) {

@@ -11,6 +11,7 @@ import io.millrace.admin.plan.Risk;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -22,7 +23,19 @@ public final class TrashOperations {
   /// @param entries the newest first
   /// @param unavailable the brokers whose trash is unknown, with the reason
   public record Listing(
-      List<TrashEntry> entries, List<Eviction> evictions, SortedMap<Integer, String> unavailable) {
+      List<TrashEntry> entries,
+      List<Eviction> evictions,
+      SortedMap<Integer, String> unavailable,
+      @JsonPropertyDescription(
+              "By broker, the ids of the entries of which only it has a partition or the group offsets. Null before release 0.8.")
+          @Nullable SortedMap<Integer, List<String>> onlyCopies) {
+    /// The entries that would be incomplete without this broker.
+    public List<TrashEntry> dependentOn(int broker) {
+      Set<String> ids =
+          Set.copyOf(onlyCopies == null ? List.of() : onlyCopies.getOrDefault(broker, List.of()));
+      return entries.stream().filter(it -> ids.contains(it.id())).toList();
+    }
+
     public List<String> warnings() {
       return Stream.concat(
               evictions.stream()

@@ -344,6 +344,15 @@ final class LocalTrash {
         });
   }
 
+  CompletableFuture<Boolean> replaceTopicId(OffsetTrash.NewTopicId request) {
+    return run(
+        writer,
+        () -> {
+          offsets.replaceTopicId(request);
+          return true;
+        });
+  }
+
   static Uuid topicId(String text) {
     try {
       return Uuid.fromString(text);

@@ -104,6 +104,12 @@ final class OffsetEntries {
     return evicted;
   }
 
+  /// Does nothing if the entry with this id has been removed.
+  void replace(Stored next) {
+    entries.replaceAll(it -> it.id.equals(next.id) ? next : it);
+    characters = entries.stream().mapToLong(it -> it.json.length()).sum();
+  }
+
   private void remove(Stored entry) {
     entries.remove(entry);
     characters -= entry.json.length();

@@ -19,6 +19,15 @@ final class OffsetTrash {
 
   private static final long MAX_CHARACTERS = 8 << 20;
 
+  /// A deleted topic has returned with another id.
+  record NewTopicId(String former, String id) {
+    /// Offsets that were saved at the deletion belong to the topic's entry, which has its old id.
+    boolean appliesTo(SavedOffsets saved) {
+      return saved.cause() != SavedOffsets.Cause.TOPIC_DELETION
+          && saved.offsets().stream().anyMatch(it -> it.topicId().equals(former));
+    }
+  }
+
   private final World world;
   private final OffsetEntries entries;
   final StateFile<?> file;
@@ -58,6 +67,19 @@ final class OffsetTrash {
             LOG.warn("The trash of group offsets is full: entry {} leaves it early", it.id()));
     file.onChange();
     file.flush();
+  }
+
+  void replaceTopicId(NewTopicId change) {
+    List<Stored> changed =
+        all().stream()
+            .filter(change::appliesTo)
+            .map(it -> Stored.of(it.withTopicId(change.former, change.id)))
+            .toList();
+    synchronized (this) {
+      changed.forEach(entries::replace);
+      file.onChange();
+      file.flush();
+    }
   }
 
   void purge(Set<String> ids) {

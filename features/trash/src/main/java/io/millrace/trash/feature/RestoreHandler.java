@@ -174,7 +174,8 @@ record RestoreHandler(
     Review review = Review.SAFE;
     if (offsets.isEmpty()) {
       review =
-          Review.refused("The topics of these offsets were deleted, or you may not read them.");
+          Review.refused(
+              "The topics of these offsets were deleted, or you may not read them. Restore deleted topics first.");
     } else if (isPartial(found, offsets) && found.hasReference(request.name())) {
       review =
           Review.refused(

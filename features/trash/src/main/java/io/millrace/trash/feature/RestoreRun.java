@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 ///  VALIDATE --> STAGE --> CopyRemote --> VERIFY --> WRITE_OFFSETS --> CREATE
-///  CREATE --> ADD_REPLICAS --> AWAIT_ADOPTION --> START_SHARES --> DISCARD_SOURCE --> Restored
+///  CREATE --> ADD_REPLICAS --> AWAIT_ADOPTION --> START_SHARES --> UPDATE_GROUP_ENTRIES
+///  UPDATE_GROUP_ENTRIES --> DISCARD_SOURCE --> Restored
 ///
 ///  STAGE to WRITE_OFFSETS --a failure-------------------> Abandon --delete staged logs--> Failed
 ///  CREATE                 --another topic has the name--> Abandon
@@ -62,6 +63,7 @@ final class RestoreRun {
     ADD_REPLICAS,
     AWAIT_ADOPTION,
     START_SHARES,
+    UPDATE_GROUP_ENTRIES,
     DISCARD_SOURCE
   }
 
@@ -154,7 +156,8 @@ final class RestoreRun {
       case Step.CREATE -> then(createTopic(false), Step.ADD_REPLICAS);
       case Step.ADD_REPLICAS -> then(addReplicas(), Step.AWAIT_ADOPTION);
       case Step.AWAIT_ADOPTION -> then(staged.awaitAdoption(), Step.START_SHARES);
-      case Step.START_SHARES -> then(shares.restore(offsets()), Step.DISCARD_SOURCE);
+      case Step.START_SHARES -> then(shares.restore(offsets()), Step.UPDATE_GROUP_ENTRIES);
+      case Step.UPDATE_GROUP_ENTRIES -> then(updateGroupEntries(), Step.DISCARD_SOURCE);
       case Step.DISCARD_SOURCE -> then(discardSource(), new Restored());
       case Abandon(Failed failure) -> then(discardStaged(), failure);
       case Outcome _ -> CompletableFuture.completedFuture(state);
@@ -182,6 +185,7 @@ final class RestoreRun {
           Step.ADD_REPLICAS,
           Step.AWAIT_ADOPTION,
           Step.START_SHARES,
+          Step.UPDATE_GROUP_ENTRIES,
           Step.DISCARD_SOURCE ->
           failed;
       case Abandon(Failed first) -> first;
@@ -308,6 +312,14 @@ final class RestoreRun {
             .thenAccept(KafkaResponses::requireSuccess);
   }
 
+  /// The groups' own entries name the topic by its former id.
+  private CompletableFuture<Void> updateGroupEntries() {
+    return restore.replacesDeletedTopic() && !restore.keepsId()
+        ? calls.replaceTopicId(
+            survey, new OffsetTrash.NewTopicId(restore.source().topicId(), topicId.toString()))
+        : CompletableFuture.completedFuture(null);
+  }
+
   /// An entry that was restored only in part stays, so that the restore can be repeated.
   private CompletableFuture<Void> discardSource() {
     if (restore.keepsEntry() || offsets().size() < restore.offsets().size()) {
@@ -344,7 +356,7 @@ final class RestoreRun {
         survey,
         id ->
             new LocalTrash.Discard(
-                source.itemsOf(id),
+                restore.restoredItems(id),
                 unused ? List.of(source.topicId()) : List.of(),
                 List.of(),
                 List.of()));

@@ -19,6 +19,17 @@ record SavedOffsets(
     String subject,
     long timeMs,
     List<Offset> offsets) {
+  SavedOffsets withTopicId(String former, String next) {
+    List<Offset> replaced =
+        offsets.stream()
+            .map(it ->
+                it.topicId.equals(former)
+                    ? new Offset(it.group, it.share, it.partition, next, it.offset, it.metadata)
+                    : it)
+            .toList();
+    return new SavedOffsets(id, cause, origin, subject, timeMs, replaced);
+  }
+
   /// The sender of the change. Entries are evicted in this order. The names are stored.
   enum Origin {
     /// A script, or a consumer with manual assignment: their requests are identical.

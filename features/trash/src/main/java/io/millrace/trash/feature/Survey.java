@@ -7,6 +7,7 @@ import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.UndoReference;
 import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.spi.management.OperationContext;
+import io.millrace.trash.LogExtent;
 import io.millrace.trash.TopicPolicy;
 import io.millrace.trash.TrashCause;
 import java.util.ArrayList;
@@ -115,19 +116,11 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
 
   /// Splits a topic's copies, oldest first, wherever a partition has lost records a second time.
   private static List<List<LogCopy>> events(List<LogCopy> copies) {
-    Part part = partOf(copies.getFirst().cause());
     List<List<LogCopy>> events = new ArrayList<>();
     Map<TopicPartition, List<LogCopy>> seen = new HashMap<>();
     for (LogCopy copy : copies) {
-      boolean repeated =
-          part != Part.WHOLE
-              && seen.getOrDefault(copy.partition(), List.of()).stream()
-                  .anyMatch(other ->
-                      other.broker() == copy.broker()
-                          || (part == Part.TAIL
-                              && (other.extent().start() != copy.extent().start()
-                                  || !other.agreesWith(copy))));
-      if (repeated || events.isEmpty()) {
+      List<LogCopy> earlier = seen.getOrDefault(copy.partition(), List.of());
+      if (events.isEmpty() || isLaterRemoval(copy, earlier)) {
         events.add(new ArrayList<>());
         seen.clear();
       }
@@ -135,6 +128,26 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
       seen.computeIfAbsent(copy.partition(), _ -> new ArrayList<>()).add(copy);
     }
     return events;
+  }
+
+  /// @param earlier the copies of the same partition in the latest entry
+  private static boolean isLaterRemoval(LogCopy copy, List<LogCopy> earlier) {
+    Part part = partOf(copy.cause());
+    if (part == Part.WHOLE || earlier.isEmpty()) {
+      return false;
+    }
+    if (earlier.stream().anyMatch(it -> it.broker() == copy.broker())) {
+      return true;
+    }
+    LogExtent extent = copy.extent();
+    if (part == Part.TAIL) {
+      return earlier.stream()
+          .anyMatch(it -> it.extent().start() != extent.start() || !it.agreesWith(copy));
+    }
+    // The replicas have moved in between, so no copy has the records of both removals.
+    return earlier.stream()
+        .map(LogCopy::extent)
+        .allMatch(it -> it.start() < extent.start() && it.end() < extent.committed());
   }
 
   private Found ofCopies(List<LogCopy> copies, Map<String, List<SavedOffsets>> ofTopics) {
@@ -269,6 +282,24 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
     // A client may have created the deleted topic again, and an operator deleted that one to free
     // the name. So an entry with records comes first.
     return matches.stream().filter(it -> it.entry.offsetCount() > 0).findFirst().orElse(newest);
+  }
+
+  /// By broker, the ids of those entries that would lose a partition or their group offsets with
+  /// its disks.
+  SortedMap<Integer, List<String>> onlyCopies(List<Found> entries) {
+    Map<String, Integer> savers = new HashMap<>();
+    reports.brokers().forEach((id, it) -> it.saved().forEach(saved -> savers.put(saved.id(), id)));
+    SortedMap<Integer, List<String>> result = new TreeMap<>();
+    for (Found found : entries) {
+      Stream<Integer> withRecords =
+          found.copies.stream().collect(Collectors.groupingBy(LogCopy::partition)).values().stream()
+              .filter(it -> it.size() == 1)
+              .map(it -> it.getFirst().broker());
+      Stream.concat(withRecords, found.saved.stream().map(it -> savers.get(it.id())))
+          .distinct()
+          .forEach(id -> result.computeIfAbsent(id, _ -> new ArrayList<>()).add(found.entry.id()));
+    }
+    return result;
   }
 
   boolean isComplete() {

@@ -99,6 +99,7 @@ record TopicRestore(
     Review review =
         refusals(found, target, image)
             .and(risks(survey, found, target, partitions))
+            .and(omissions(found, related, target, partitions))
             .and(unknownOutcomes(survey, found, image));
     return new TopicRestore(
         found,
@@ -278,6 +279,59 @@ record TopicRestore(
               "The ACLs and console masks of the new name apply to the records."));
     }
     return Review.of(risks);
+  }
+
+  /// The new topic has the range of one copy. That copy ends where its replica was moved away, and
+  /// begins where its replica was added.
+  private static Review omissions(
+      Survey.Found found, List<LogCopy> related, String target, List<PartitionSource> partitions) {
+    if (found.part() != Part.HEAD) {
+      return Review.SAFE;
+    }
+    Stream<String> later =
+        related.stream()
+            .filter(live -> live.item() == null && live.inSync())
+            .flatMap(live ->
+                Stream.of(partitions.get(live.partition().partition()))
+                    .filter(it -> it.copies().stream().noneMatch(LogCopy::inSync))
+                    .filter(it -> it.end() < live.extent().end()))
+            .limit(1)
+            .map(it ->
+                "Partition %d ends at offset %d, and the later records are only in %s. Read the missing range from this topic, but do not move the clients to it."
+                    .formatted(it.index(), it.end(), found.entry().name()));
+    Stream<String> earlier =
+        found.copies().stream()
+            .filter(it -> hasEarlierRecords(it, partitions))
+            .limit(1)
+            .map(it ->
+                "Partition %d lacks earlier records that broker %d has. They stay in the trash, for another restore."
+                    .formatted(it.partition().partition(), it.broker()));
+    return Review.of(
+        Stream.concat(later, earlier)
+            .map(it -> Risk.of(Risk.Kind.LOSES_RECORDS, "topic " + target, it))
+            .toList());
+  }
+
+  private static boolean hasEarlierRecords(LogCopy copy, List<PartitionSource> partitions) {
+    long start = partitions.get(copy.partition().partition()).start();
+    return copy.extent().start() < Math.min(start, copy.extent().end());
+  }
+
+  /// The items of this broker that the new topic replaces.
+  List<String> restoredItems(int broker) {
+    List<String> items = new ArrayList<>(source.itemsOf(broker));
+    source.copies().stream()
+        .filter(it -> source.part() == Part.HEAD && it.broker() == broker)
+        .filter(it -> hasEarlierRecords(it, partitions))
+        .forEach(it -> items.remove(it.item()));
+    return items;
+  }
+
+  /// Whether the new topic takes the place of a deleted one, with all its offsets.
+  boolean replacesDeletedTopic() {
+    return source.part() == Part.WHOLE
+        && target.equals(source.entry().name())
+        && partitions.stream().allMatch(PartitionSource::complete);
   }
 
   /// The former settings, without those that name replicas or can no longer be set.

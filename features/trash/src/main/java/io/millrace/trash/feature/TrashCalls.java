@@ -39,6 +39,10 @@ final class TrashCalls {
   private static final Operation<Group, Boolean> HAS_OFFSETS =
       Operation.internal("trash/has-offsets", Group.class, new TypeReference<>() {});
 
+  private static final Operation<OffsetTrash.NewTopicId, Boolean> NEW_TOPIC_ID =
+      Operation.internal(
+          "trash/new-topic-id", OffsetTrash.NewTopicId.class, new TypeReference<>() {});
+
   private final BrokerContext broker;
   private final LocalTrash local;
   private final OffsetWriter writer;
@@ -63,6 +67,7 @@ final class TrashCalls {
     registry.read(REPORT, (_, query) -> local.report(query));
     registry.read(STAGE, (_, request) -> local.stage(request));
     registry.read(DISCARD, (_, request) -> local.discard(request));
+    registry.read(NEW_TOPIC_ID, (_, request) -> local.replaceTopicId(request));
     registry.read(OFFSETS, (_, request) -> writeHere(request));
     registry.read(HAS_OFFSETS, (_, group) -> writer.hasOffsets(group.id));
   }
@@ -91,6 +96,16 @@ final class TrashCalls {
     return all(
         survey.reports().brokers().keySet().stream()
             .map(id -> call(id, DISCARD, request.apply(id), local::discard)));
+  }
+
+  /// Never fails. The entries of an earlier release or an unavailable broker keep the former id.
+  CompletableFuture<Void> replaceTopicId(Survey survey, OffsetTrash.NewTopicId request) {
+    return all(
+        survey.reports().brokers().entrySet().stream()
+            .filter(it -> it.getValue().saved().stream().anyMatch(request::appliesTo))
+            .map(it ->
+                call(it.getKey(), NEW_TOPIC_ID, request, local::replaceTopicId)
+                    .exceptionally(_ -> false)));
   }
 
   /// False only if the group's coordinator confirms it.

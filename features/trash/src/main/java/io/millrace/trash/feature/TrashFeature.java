@@ -140,10 +140,12 @@ public final class TrashFeature implements Feature {
                   .forEach(it ->
                       evictions.add(
                           new TrashOperations.Eviction(id, it.partition(), it.timeMs()))));
+      List<Survey.Found> entries = survey.visibleTo(context);
       return new TrashOperations.Listing(
-          survey.visibleTo(context).stream().map(Survey.Found::entry).toList(),
+          entries.stream().map(Survey.Found::entry).toList(),
           evictions,
-          survey.reports().mapReasons(context::redact).unavailable());
+          survey.reports().mapReasons(context::redact).unavailable(),
+          survey.onlyCopies(entries));
     }
 
     @Override

@@ -37,6 +37,16 @@ enum Sequence {
       500-1500 restore-directory|restore-node node=A for=2|4
       500-1000 trash/purge|trash/restore topic=events
       """),
+  /// A partition loses records twice, on different brokers.
+  TRIMS_AROUND_A_MOVE(
+      2,
+      "",
+      """
+      -2000-0 alter-partition-reassignments topic=events partition=P replicas=A
+      500-1000 delete-records topic=events partition=P offset=10|-1
+      300-1000 alter-partition-reassignments topic=events partition=P replicas=B,C|B
+      2000-3000 delete-records topic=events partition=P offset=-1
+      """),
   /// A new replica does not fit.
   COPY_WITHOUT_SPACE(
       1,

@@ -1,0 +1,120 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.TrashCluster.COPY;
+import static io.millrace.simulation.scene.TrashCluster.ORDERS;
+import static io.millrace.simulation.scene.TrashCluster.QUICK;
+import static io.millrace.simulation.scene.TrashCluster.read;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.admin.plan.Risk;
+import io.millrace.admin.trash.TrashEntry;
+import io.millrace.admin.trash.TrashOperations;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+
+/// Other changes happen between a mistake and its undo.
+public final class DelayedUndoScenes {
+  private DelayedUndoScenes() {}
+
+  public static void trimsOnDifferentBrokersAreSeparateEntries() {
+    var c = new TrashCluster(3, QUICK, Map.of("min.insync.replicas", "1"));
+    List<String> first = trimAndMove(c);
+    List<String> second = read(c.site, ORDERS);
+    trim(c, 15);
+    assertThat(c.causes()).containsExactly("trim", "trim");
+
+    c.restore("orders", "copy");
+    c.restore("orders", "earlier");
+
+    c.expect(COPY, second);
+    c.expect(new TopicPartition("earlier", 0), first);
+  }
+
+  /// The stopped replica learns of both trims at once, and so shares the entry of the second.
+  public static void earlierRecordsOfAStoppedReplicaStayInTheTrash() {
+    var c = new TrashCluster(3, QUICK, Map.of("min.insync.replicas", "1"));
+    c.place(ORDERS, 1, 3);
+    c.write(10);
+    c.stop(3);
+    c.reconnect();
+    trim(c, 5);
+    c.place(ORDERS, 2, 3);
+    c.write(10);
+    List<String> second = read(c.site, ORDERS);
+    trim(c, 18);
+    c.startStoppedNodes();
+    c.run(2);
+    assertThat(risks(c)).anyMatch(it -> it.contains("earlier records that broker 3 has"));
+
+    c.restore("orders", "copy");
+
+    c.expect(COPY, second);
+    c.run(3);
+    assertThat(c.search("v0")).anyMatch(it -> it.matches("3:.*-stray/.*"));
+  }
+
+  public static void thePlanSaysThatAMovedCopyEndsEarly() {
+    var c = new TrashCluster(3, QUICK, Map.of("min.insync.replicas", "1"));
+    trimAndMove(c);
+    assertThat(risks(c)).anyMatch(it -> it.contains("Partition 0 ends at offset 10"));
+    c.purge("orders");
+
+    trim(c, 15);
+    assertThat(risks(c)).noneMatch(it -> it.contains("ends at offset"));
+  }
+
+  public static void theListNamesTheBrokerWithTheOnlyCopy() {
+    var c = new TrashCluster(3, QUICK, Map.of("min.insync.replicas", "1"));
+    trimAndMove(c);
+    trim(c, 15);
+
+    TrashOperations.Listing listing = TrashCluster.list(c.site);
+
+    assertThat(listing.dependentOn(1)).containsExactly(listing.entries().getLast());
+    assertThat(listing.dependentOn(2)).isEmpty();
+  }
+
+  public static void aGroupReturnsAfterItsDeletedTopic() {
+    var c = new TrashCluster(3, QUICK, Map.of());
+    c.write(5);
+    c.admin.commit("billing", ORDERS, 3);
+    c.admin.deleteGroup("billing");
+    c.delete("orders");
+    TrashEntry group = TrashCluster.list(c.site).entries().getLast();
+    assertThat(TrashCluster.list(c.site).onlyCopies()).containsValue(List.of(group.id()));
+    assertThatThrownBy(() -> c.restore("billing", null)).hasMessageContaining("topics first");
+
+    c.restore("orders", null);
+    c.killAndRestart();
+    c.restore(group.id(), null);
+
+    assertThat(c.admin.committed("billing")).isEqualTo(3);
+  }
+
+  /// Trims ten records to five on broker 1, and writes ten more on the other brokers.
+  ///
+  /// @return the first ten
+  private static List<String> trimAndMove(TrashCluster c) {
+    c.place(ORDERS, 1);
+    c.write(10);
+    List<String> records = read(c.site, ORDERS);
+    trim(c, 5);
+    c.place(ORDERS, 2, 3);
+    c.write(10);
+    return records;
+  }
+
+  private static void trim(TrashCluster c, long offset) {
+    c.admin.deleteRecords(ORDERS, offset).maybeThrow();
+    c.run(2);
+  }
+
+  private static List<String> risks(TrashCluster c) {
+    var restore = new TrashOperations.Restore("orders", null, "copy", List.of(), List.of());
+    return c.site.read(TrashOperations.RESTORE, restore).review().risks().stream()
+        .map(Risk::detail)
+        .toList();
+  }
+}
