@@ -128,7 +128,7 @@ final class Applications {
     @Override
     public boolean round() {
       var records = consumer.poll(Duration.ofMillis(500));
-      records.forEach(it -> site.ledger.deliver(Ledger.Entry.of(it)));
+      records.forEach(it -> site.ledger.deliver(it.topic(), Ledger.Entry.of(it)));
       if (!records.isEmpty()) {
         consumer.commitSync();
       }
@@ -153,7 +153,7 @@ final class Applications {
     public boolean round() {
       var jobs = consumer.poll(Duration.ofMillis(500));
       for (var job : jobs) {
-        site.ledger.deliver(Ledger.Entry.of(job));
+        site.ledger.deliver(JOBS, Ledger.Entry.of(job));
         consumer.acknowledge(job, AcknowledgeType.ACCEPT);
       }
       consumer

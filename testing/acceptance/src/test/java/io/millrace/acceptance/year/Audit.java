@@ -25,18 +25,16 @@ final class Audit {
   /// A group that commits at the end of each audit, and so has no members during an operation.
   static final String IDLE_GROUP = "reports";
 
-  /// These warnings are true on an overloaded machine, of small disks, or of a group whose member
-  /// restarts often.
-  private static final Set<String> EXPECTED_WARNINGS =
-      Set.of(
-          "clock",
-          "loop_saturated",
-          "hot_partition",
-          "disk_filling",
-          "trash_evicted",
-          "group_rebalancing");
+  private final Set<String> ignoredWarnings = new HashSet<>();
 
-  private final Set<String> ignoredWarnings = new HashSet<>(EXPECTED_WARNINGS);
+  Audit(Shape shape) {
+    // They are true on an overloaded machine, or of a group whose member restarts often.
+    ignoredWarnings.addAll(
+        List.of("clock", "loop_saturated", "hot_partition", "group_rebalancing"));
+    if (shape.smallDisks()) {
+      ignoredWarnings.addAll(List.of("disk_filling", "trash_evicted"));
+    }
+  }
 
   /// The applications must continue, and the applications' topics and the idle group must have what
   /// the ledger requires. It leaves the producers resting.

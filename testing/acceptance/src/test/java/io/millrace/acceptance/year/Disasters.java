@@ -13,6 +13,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /// Losses from which the cluster does not recover by itself, and backups.
 final class Disasters {
+  private static final String RISKY_DEFAULT = "log.retention.bytes";
+
   private Disasters() {}
 
   static void loseQuorum(Site site, Runbook runbook) {
@@ -65,15 +67,23 @@ final class Disasters {
     runbook.with("prod.backup", file).with("backup.keys", Setup.keyFile(site));
     cluster.run("acl allow auditor read topic orders");
     cluster.run("quota set user auditor consumer_byte_rate=1MB");
+    setRiskyDefault(cluster);
     List<String> before = awaitDefinitions(cluster, 2);
     runbook.run("backup create");
     runbook.runOffline("backup verify");
+    cluster.run("config unset broker default %s", RISKY_DEFAULT);
     cluster.run("acl remove auditor --execute");
     awaitDefinitions(cluster, 1);
 
     assertThat(runbook.attempt("backup restore").err()).contains("exposes-data");
-    runbook.runRepeatable("backup restore", "--accept", "exposes-data");
+    runbook.runRepeatable("backup restore", "--accept", "exposes-data,loses-records");
     Wait.until("the definitions are restored", () -> definitions(cluster), before::equals);
+  }
+
+  /// It needs consent, but removes no record.
+  private static void setRiskyDefault(Cluster cluster) {
+    cluster.run("config set broker default %s=1000000000000 --accept loses-records", RISKY_DEFAULT);
+    Wait.until("the default is visible", () -> !definitions(cluster).getLast().isEmpty());
   }
 
   private static List<String> awaitDefinitions(Cluster cluster, int mentions) {
@@ -84,9 +94,12 @@ final class Disasters {
   }
 
   private static List<String> definitions(Cluster cluster) {
-    return Stream.of("acl list", "quota list", "user list")
-        .map(it -> cluster.run("%s", it))
-        .toList();
+    String defaults = cluster.run("config describe broker default");
+    return List.of(
+        cluster.run("acl list"),
+        cluster.run("quota list"),
+        cluster.run("user list"),
+        defaults.contains(RISKY_DEFAULT) ? RISKY_DEFAULT : "");
   }
 
   /// All hosts are lost, including those of a mirror, and a new cluster on other hosts takes over
@@ -96,6 +109,7 @@ final class Disasters {
     List<String> tiered = Setup.tieredTopics(site);
     // The manifests list a segment by the time that a later one has left the disks.
     var remoteEnds = awaitOffloaded(lost, tiered, Map.of());
+    setRiskyDefault(lost);
     List<String> before = definitions(lost);
     lost.run("backup create");
     awaitOffloaded(lost, tiered, remoteEnds);

@@ -41,6 +41,10 @@ final class Ledger {
           Utils.utf8(stored.key()),
           stored.hasValue() ? Utils.utf8(stored.value()).hashCode() : 0);
     }
+
+    boolean isSupersededBy(Entry later) {
+      return later.partition == partition && later.key.equals(key) && later.offset > offset;
+    }
   }
 
   /// A record that an application is about to send.
@@ -97,8 +101,10 @@ final class Ledger {
   }
 
   /// A `read_committed` consumer has received this record.
-  synchronized void deliver(Entry entry) {
-    delivered.add(entry.id());
+  synchronized void deliver(String topic, Entry entry) {
+    if (delivered.add(entry.id()) && inDoubt.contains(entry.id())) {
+      require(topic, entry);
+    }
     if (uncommitted.contains(entry.id())) {
       violations.add("an uncommitted record was delivered: " + entry);
     }

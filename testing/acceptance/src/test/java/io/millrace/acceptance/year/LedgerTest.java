@@ -63,7 +63,7 @@ class LedgerTest {
   @Test
   void aRecordOfAnAbortedTransactionMustNotBeRead() {
     var aborted = stored(ledger.draft(TOPIC, 0, "a", 0));
-    ledger.deliver(aborted);
+    ledger.deliver("orders", aborted);
 
     assertThat(compare(false, aborted)).hasSize(2).allMatch(it -> it.contains("uncommitted"));
   }

@@ -1,13 +1,11 @@
 package io.millrace.acceptance.year;
 
 import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.toSet;
 
 import io.millrace.acceptance.harness.BootstrapName;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -120,22 +118,25 @@ final class Links {
     reverse(site);
   }
 
-  /// The records in a side topic may be missing from its topic.
+  /// The records in a side topic may be missing from its topic, unless the mirror had them.
   private static void releaseDiverged(Site site, Cluster cluster, String topic) {
     String side = topic + ".diverged";
     if (cluster.partitions().containsKey(new TopicPartition(side, 0))) {
       var saved = Audit.read(cluster, cluster.administrator(), List.of(side)).get(side);
       site.log("%s has %s records", side, saved.size());
-      Set<Long> ids = saved.stream().map(Ledger.Entry::id).collect(toSet());
-      site.ledger.release(topic, it -> ids.contains(it.id()));
-      if (topic.equals(Applications.STOCK)) {
-        // Compaction may have removed a diverged record before a later one of its key was saved.
-        site.ledger.release(
-            topic,
-            it ->
-                saved.stream()
-                    .anyMatch(later -> later.key().equals(it.key()) && later.id() > it.id()));
-      }
+      // Compaction may have removed a diverged record before a later one of its key was saved.
+      boolean compacted = topic.equals(Applications.STOCK);
+      site.ledger.release(
+          topic,
+          it ->
+              it.offset()
+                      >= site.committed.getOrDefault(new TopicPartition(topic, it.partition()), 0L)
+                  && saved.stream()
+                      .filter(copy -> copy.key().equals(it.key()))
+                      .anyMatch(copy ->
+                          copy.id() == it.id()
+                              ? copy.valueHash() == it.valueHash()
+                              : compacted && copy.id() > it.id()));
       cluster.run("topic delete %s --accept loses-records", side);
     }
   }

@@ -1,13 +1,17 @@
 package io.millrace.acceptance.year;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Program;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 
 /// Changes that remove records or offsets by mistake, and their undo.
 final class Mistakes {
@@ -16,22 +20,51 @@ final class Mistakes {
 
   private Mistakes() {}
 
-  static void deleteTopics(Site site, Runbook runbook) {
+  static void deleteTopics(Site site, Runbook runbook) throws IOException {
     String first = site.pick(Applications.TOPICS);
     List<String> topics =
         Applications.TOPICS.stream()
             .filter(it -> it.equals(first) || site.random.nextBoolean())
             .toList();
+    var settings = topics.stream().map(it -> settings(site, it)).toList();
     withConsent(site, "loses-records", "topic delete " + String.join(" ", topics));
     if (topics.contains(Applications.JOBS)) {
       // Share groups repeat jobs that were finished out of order.
       site.ledger.forgetAcceptedJobs();
     }
+    topics.forEach(it -> awaitEntry(site, it, "topic_deletion"));
+    maybeDelayUndo(site, List.of(Operation.CRASH));
     topics.forEach(it -> restoreDeleted(site, runbook, it));
+    assertThat(topics.stream().map(it -> settings(site, it))).containsExactlyElementsOf(settings);
+  }
+
+  private static Map<String, String> settings(Site site, String topic) {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    var admin = site.primary.administrator().admin();
+    return Wait.until(
+        "the settings of " + topic,
+        () ->
+            Clients.get(admin.describeConfigs(List.of(resource)).all())
+                .get(resource)
+                .entries()
+                .stream()
+                .filter(it -> it.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                .filter(it -> !it.name().contains("throttled"))
+                .collect(toMap(ConfigEntry::name, ConfigEntry::value)),
+        _ -> true);
+  }
+
+  /// One time in three, one of these operations happens before the mistake is noticed.
+  private static void maybeDelayUndo(Site site, List<Operation> choices) throws IOException {
+    if (site.random.nextInt(3) == 0) {
+      Operation operation = site.pick(choices.stream().filter(it -> it.isPossible(site)).toList());
+      site.log("--- %s, before the undo", operation);
+      operation.run(site);
+      site.primary.awaitHealthy();
+    }
   }
 
   private static void restoreDeleted(Site site, Runbook runbook, String topic) {
-    awaitEntry(site, topic, "topic_deletion");
     runbook.with("orders", topic).run("trash list");
     if (runbook.maybeInterrupt("trash restore")) {
       // The repetition is refused if the brokers have completed the first attempt.
@@ -48,7 +81,7 @@ final class Mistakes {
     Links.replaceFailedMirror(site, topic);
   }
 
-  static void trim(Site site, Runbook runbook) {
+  static void trim(Site site, Runbook runbook) throws IOException {
     String topic = site.pick(LOGS);
     Links.awaitMirrored(site);
     var starts = site.primary.offsets(List.of(topic), OffsetSpec.earliest());
@@ -61,16 +94,19 @@ final class Mistakes {
     site.ledger.release(topic, it -> it.partition() == 0 && it.offset() < offset);
   }
 
-  static void shortenRetention(Site site, Runbook runbook) {
+  static void shortenRetention(Site site, Runbook runbook) throws IOException {
     String topic = site.pick(LOGS);
     withConsent(site, "loses-records", "config set topic " + topic + " retention.ms=7");
     awaitEntry(site, topic, "retention");
     runbook.with("orders", topic).run("config set");
-    site.ledger.release(topic, restoreAsCopy(site, runbook, topic, "retention")::contains);
+    restoreAsCopy(site, runbook, topic, "retention");
+    var starts = site.primary.offsets(List.of(topic), OffsetSpec.earliest());
+    site.ledger.release(
+        topic, it -> it.offset() < starts.get(new TopicPartition(topic, it.partition())));
     Links.acknowledgeGaps(site);
   }
 
-  static void compact(Site site, Runbook runbook) {
+  static void compact(Site site, Runbook runbook) throws IOException {
     String topic = site.pick(LOGS);
     site.primary.run("config set topic %s segment.ms=5000", topic);
     withConsent(site, "loses-records", "config set topic " + topic + " cleanup.policy=compact");
@@ -85,15 +121,17 @@ final class Mistakes {
     }
     site.primary.run("config set topic %s cleanup.policy=delete --accept loses-records", topic);
     if (!tiered) {
-      site.ledger.release(topic, restoreAsCopy(site, runbook, topic, "compaction")::contains);
+      var restored = restoreAsCopy(site, runbook, topic, "compaction");
+      site.ledger.release(topic, it -> restored.stream().anyMatch(it::isSupersededBy));
     }
   }
 
-  static void resetOffsets(Site site, Runbook runbook) {
+  static void resetOffsets(Site site, Runbook runbook) throws IOException {
     String mistake =
         site.pick(List.of("group delete %s", "group reset-offsets %s --to-earliest"))
             .formatted(Audit.IDLE_GROUP);
     withConsent(site, "loses-offsets", mistake);
+    maybeDelayUndo(site, List.of(Operation.CRASH, Operation.NEW_BROKER));
     if (runbook.with("billing", Audit.IDLE_GROUP).maybeInterrupt("trash restore billing")) {
       // The repetition is refused if the first attempt was completed. The audit checks the offsets.
       runbook.attempt("trash restore billing");
@@ -113,8 +151,8 @@ final class Mistakes {
   /// Restores the removed records as a second topic, which later audits read too.
   ///
   /// @return the records of that topic
-  private static Set<Ledger.Entry> restoreAsCopy(
-      Site site, Runbook runbook, String topic, String cause) {
+  private static List<Ledger.Entry> restoreAsCopy(
+      Site site, Runbook runbook, String topic, String cause) throws IOException {
     String copy = topic + "-restored";
     if (site.otherTopics.contains(copy)) {
       assertThat(runbook.with("orders", topic).attempt("trash restore").exitCode())
@@ -123,6 +161,12 @@ final class Mistakes {
       erase(site, copy);
     }
     awaitEntry(site, topic, cause);
+    // The manual limits the trash of a tiered topic to leaders that have its entry.
+    maybeDelayUndo(
+        site,
+        Setup.tieredTopics(site).contains(topic)
+            ? List.of(Operation.CRASH)
+            : List.of(Operation.CRASH, Operation.DEAD_DISK, Operation.NEW_BROKER));
     site.ledger.required(topic).forEach(it -> site.ledger.require(copy, it));
     boolean interrupted = runbook.with("orders", topic).maybeInterrupt("trash restore");
     Program.Ended restore = runbook.attempt("trash restore");
@@ -144,7 +188,13 @@ final class Mistakes {
     runbook.run("topic describe");
     site.ledger.compare(copy, restored, false);
     restored.forEach(it -> site.ledger.require(copy, it));
-    return Set.copyOf(restored);
+    var offsets = Audit.committed(site.primary);
+    site.committed.forEach((partition, offset) -> {
+      if (partition.topic().equals(topic)) {
+        assertThat(offsets).containsEntry(new TopicPartition(copy, partition.partition()), offset);
+      }
+    });
+    return restored;
   }
 
   /// Deletes a topic on purpose, and waits until no broker has a folder of it.

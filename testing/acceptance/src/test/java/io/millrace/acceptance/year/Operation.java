@@ -97,9 +97,13 @@ enum Operation {
   static Operation draw(Site site) {
     return site.pick(
         Stream.of(values())
-            .filter(it -> it.precondition.test(site))
+            .filter(it -> it.isPossible(site))
             .flatMap(it -> Collections.nCopies(it.weight(), it).stream())
             .toList());
+  }
+
+  boolean isPossible(Site site) {
+    return precondition.test(site);
   }
 
   /// Higher for an operation that few shapes allow, or that has many variants.

@@ -59,7 +59,7 @@ final class Year {
   }
 
   private void operate(Site site) {
-    var audit = new Audit();
+    var audit = new Audit(site.shape);
     List<Operation> first = new ArrayList<>(GIVEN);
     if (GIVEN.isEmpty()) {
       first.addAll(List.of(Operation.RESTART, Operation.CRASH));
