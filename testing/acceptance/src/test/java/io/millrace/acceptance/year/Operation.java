@@ -46,7 +46,7 @@ enum Operation {
       Disasters::loseCluster,
       it -> it.shape.tiered() && it.primary.name.equals("prod"),
       "operate/recovery.md#Everything is lost but the bucket"),
-  DRILL(Links::drill, it -> it.mirror != null, Links.DRILL),
+  DRILL(Links::drill, it -> it.mirror != null, Links.DRILL, Links.CREATE),
   FAILOVER(
       Links::failOver,
       it -> it.mirror != null,
