@@ -75,6 +75,7 @@ class OperationsTest {
           () -> broker(4),
           it -> it.path("replicas").asInt() > 0 && it.path("in_sync").equals(it.path("replicas")));
 
+      drainWarnsOfTheTrash();
       drainWhileTopicsAreMade();
       fourth.stop();
       Await.until(
@@ -85,6 +86,17 @@ class OperationsTest {
       records.finish();
       records.checkAllOnceAndInOrder();
     }
+  }
+
+  private static void drainWarnsOfTheTrash() {
+    String topic = Suite.unique("single");
+    clients.create(new NewTopic(topic, Map.of(0, List.of(4))));
+    clients.produce(1, _ -> new ProducerRecord<>(topic, "only copy"));
+    Clients.get(clients.admin().deleteTopics(List.of(topic)).all());
+    Await.until(
+        "the plan names the entry",
+        () -> CLUSTER.run("broker", "drain", "4", "--full-percent", "100").err(),
+        it -> it.contains("Only broker 4 has") && it.contains(topic));
   }
 
   /// What the controller places on the broker before it knows of the cordon has to move, too.
