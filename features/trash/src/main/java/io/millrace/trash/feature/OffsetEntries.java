@@ -104,9 +104,9 @@ final class OffsetEntries {
     return evicted;
   }
 
-  /// Does nothing if the entry with this id has been removed.
-  void replace(Stored next) {
-    entries.replaceAll(it -> it.id.equals(next.id) ? next : it);
+  /// Ignores the ids of entries that have been removed.
+  void replace(Map<String, Stored> byId) {
+    entries.replaceAll(it -> byId.getOrDefault(it.id, it));
     characters = entries.stream().mapToLong(it -> it.json.length()).sum();
   }
 

@@ -6,8 +6,10 @@ import io.millrace.spi.BrokerContext;
 import io.millrace.trash.feature.OffsetEntries.Stored;
 import io.millrace.trash.feature.SavedOffsets.Origin;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,13 +72,13 @@ final class OffsetTrash {
   }
 
   void replaceTopicId(NewTopicId change) {
-    List<Stored> changed =
+    Map<String, Stored> changed =
         all().stream()
             .filter(change::appliesTo)
             .map(it -> Stored.of(it.withTopicId(change.former, change.id)))
-            .toList();
+            .collect(Collectors.toMap(Stored::id, it -> it, (first, _) -> first));
     synchronized (this) {
-      changed.forEach(entries::replace);
+      entries.replace(changed);
       file.onChange();
       file.flush();
     }

@@ -295,7 +295,9 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
           found.copies.stream().collect(Collectors.groupingBy(LogCopy::partition)).values().stream()
               .filter(it -> it.size() == 1)
               .map(it -> it.getFirst().broker());
-      Stream.concat(withRecords, found.saved.stream().map(it -> savers.get(it.id())))
+      Stream.concat(
+              withRecords,
+              found.saved.stream().flatMap(it -> Stream.ofNullable(savers.get(it.id()))))
           .distinct()
           .forEach(id -> result.computeIfAbsent(id, _ -> new ArrayList<>()).add(found.entry.id()));
     }
