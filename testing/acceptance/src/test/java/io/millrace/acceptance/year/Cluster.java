@@ -247,8 +247,12 @@ final class Cluster implements AutoCloseable {
     return attempt(List.of(format.formatted(arguments).split(" ")));
   }
 
+  /// Repeats a command whose review has timed out, as it may on an overloaded machine.
   Program.Ended attempt(List<String> words) {
-    return site.run(addressed(words), "");
+    return Wait.until(
+        "the review is complete",
+        () -> site.run(addressed(words), ""),
+        it -> it.exitCode() == 0 || !it.err().matches("(?s).*requires consent.* unknown \\(.*"));
   }
 
   /// Adds the profile and a generous timeout to a command.

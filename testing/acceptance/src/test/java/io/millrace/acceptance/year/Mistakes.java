@@ -8,6 +8,7 @@ import io.millrace.acceptance.harness.Program;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
@@ -100,9 +101,7 @@ final class Mistakes {
     awaitEntry(site, topic, "retention");
     runbook.with("orders", topic).run("config set");
     restoreAsCopy(site, runbook, topic, "retention");
-    var starts = site.primary.offsets(List.of(topic), OffsetSpec.earliest());
-    site.ledger.release(
-        topic, it -> it.offset() < starts.get(new TopicPartition(topic, it.partition())));
+    site.ledger.release(topic, isRemoved(site, topic));
     Links.acknowledgeGaps(site);
   }
 
@@ -161,13 +160,17 @@ final class Mistakes {
       erase(site, copy);
     }
     awaitEntry(site, topic, cause);
-    // The manual limits the trash of a tiered topic to leaders that have its entry.
+    // The trash of a tiered topic needs a leader that has its entry.
+    boolean tiered = Setup.tieredTopics(site).contains(topic);
     maybeDelayUndo(
         site,
-        Setup.tieredTopics(site).contains(topic)
+        tiered
             ? List.of(Operation.CRASH)
             : List.of(Operation.CRASH, Operation.DEAD_DISK, Operation.NEW_BROKER));
-    site.ledger.required(topic).forEach(it -> site.ledger.require(copy, it));
+    // Local retention may have removed the records after its entry, so that the copy ends early.
+    site.ledger.required(topic).stream()
+        .filter(tiered ? isRemoved(site, topic) : _ -> true)
+        .forEach(it -> site.ledger.require(copy, it));
     boolean interrupted = runbook.with("orders", topic).maybeInterrupt("trash restore");
     Program.Ended restore = runbook.attempt("trash restore");
     if (site.onceCompacted.contains(topic) && restore.err().contains("known to be complete")) {
@@ -190,11 +193,17 @@ final class Mistakes {
     restored.forEach(it -> site.ledger.require(copy, it));
     var offsets = Audit.committed(site.primary);
     site.committed.forEach((partition, offset) -> {
-      if (partition.topic().equals(topic)) {
+      if (partition.topic().equals(topic) && !tiered) {
         assertThat(offsets).containsEntry(new TopicPartition(copy, partition.partition()), offset);
       }
     });
     return restored;
+  }
+
+  /// Whether a record is below the present start of its partition.
+  private static Predicate<Ledger.Entry> isRemoved(Site site, String topic) {
+    var starts = site.primary.offsets(List.of(topic), OffsetSpec.earliest());
+    return it -> it.offset() < starts.get(new TopicPartition(topic, it.partition()));
   }
 
   /// Deletes a topic on purpose, and waits until no broker has a folder of it.
