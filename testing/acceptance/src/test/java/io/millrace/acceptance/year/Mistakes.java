@@ -190,7 +190,11 @@ final class Mistakes {
     var restored = Audit.read(site.primary, site.applicationClients(), List.of(copy)).get(copy);
     runbook.run("topic describe");
     site.ledger.compare(copy, restored, false);
-    restored.forEach(it -> site.ledger.require(copy, it));
+    // Replicas compact independently, so each may have other superseded records.
+    restored.stream()
+        .filter(it ->
+            !site.onceCompacted.contains(topic) || restored.stream().noneMatch(it::isSupersededBy))
+        .forEach(it -> site.ledger.require(copy, it));
     var offsets = Audit.committed(site.primary);
     site.committed.forEach((partition, offset) -> {
       if (partition.topic().equals(topic) && !tiered) {
