@@ -131,6 +131,7 @@ final class Applications {
       records.forEach(it -> site.ledger.deliver(it.topic(), Ledger.Entry.of(it)));
       if (!records.isEmpty()) {
         consumer.commitSync();
+        records.forEach(it -> site.ledger.consume(it.topic(), Ledger.Entry.of(it)));
       }
       return !records.isEmpty();
     }
@@ -161,7 +162,7 @@ final class Applications {
           .forEach((partition, error) -> {
             if (error.isEmpty()) {
               jobs.records(partition.topicPartition())
-                  .forEach(it -> site.ledger.acceptJob(Ledger.Entry.of(it)));
+                  .forEach(it -> site.ledger.consume(JOBS, Ledger.Entry.of(it)));
             }
           });
       return !jobs.isEmpty();

@@ -83,7 +83,11 @@ final class Disasters {
   /// It needs consent, but removes no record.
   private static void setRiskyDefault(Cluster cluster) {
     cluster.run("config set broker default %s=1000000000000 --accept loses-records", RISKY_DEFAULT);
-    Wait.until("the default is visible", () -> !definitions(cluster).getLast().isEmpty());
+    Wait.until("the default is visible", () -> hasRiskyDefault(cluster));
+  }
+
+  private static boolean hasRiskyDefault(Cluster cluster) {
+    return cluster.run("config describe broker default").contains(RISKY_DEFAULT);
   }
 
   private static List<String> awaitDefinitions(Cluster cluster, int mentions) {
@@ -94,12 +98,11 @@ final class Disasters {
   }
 
   private static List<String> definitions(Cluster cluster) {
-    String defaults = cluster.run("config describe broker default");
     return List.of(
         cluster.run("acl list"),
         cluster.run("quota list"),
         cluster.run("user list"),
-        defaults.contains(RISKY_DEFAULT) ? RISKY_DEFAULT : "");
+        hasRiskyDefault(cluster) ? RISKY_DEFAULT : "");
   }
 
   /// All hosts are lost, including those of a mirror, and a new cluster on other hosts takes over
@@ -117,6 +120,7 @@ final class Disasters {
     site.mirror = null;
     site.withdrawn.clear();
     site.applications.abort();
+    site.ledger.forgetConsumed(Applications.TOPICS);
     if (site.sharedName != null) {
       site.sharedName.close();
       site.sharedName = null;

@@ -1,5 +1,7 @@
 package io.millrace.acceptance.year;
 
+import static java.util.stream.Collectors.groupingBy;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,7 +61,10 @@ final class Ledger {
   private final Set<Long> inDoubt = new HashSet<>();
 
   private final Set<Long> delivered = new HashSet<>();
-  private final Set<Long> acceptedJobs = new HashSet<>();
+
+  /// By topic, the records that the group has committed, or the queue has accepted.
+  private final Map<String, Set<Long>> consumed = new HashMap<>();
+
   private final List<String> violations = new ArrayList<>();
   private long nextId;
 
@@ -108,18 +113,20 @@ final class Ledger {
     if (uncommitted.contains(entry.id())) {
       violations.add("an uncommitted record was delivered: " + entry);
     }
-    if (acceptedJobs.contains(entry.id())) {
-      violations.add("an accepted job was delivered again: " + entry);
+    if (consumed.getOrDefault(topic, Set.of()).contains(entry.id())) {
+      violations.add("a consumed record of " + topic + " was delivered again: " + entry);
+      forgetConsumed(List.of(topic));
     }
   }
 
-  synchronized void acceptJob(Entry job) {
-    acceptedJobs.add(job.id());
+  /// The cluster has acknowledged that the record's consumer is done with it.
+  synchronized void consume(String topic, Entry entry) {
+    consumed.computeIfAbsent(topic, _ -> new HashSet<>()).add(entry.id());
   }
 
-  /// The queue has moved to a cluster that may repeat its latest jobs.
-  synchronized void forgetAcceptedJobs() {
-    acceptedJobs.clear();
+  /// The records of these topics may be delivered again.
+  synchronized void forgetConsumed(List<String> topics) {
+    topics.forEach(consumed::remove);
   }
 
   synchronized List<Entry> undelivered(String topic) {
@@ -132,7 +139,6 @@ final class Ledger {
   /// @param compacted whether a later record of the same key excuses a missing one
   synchronized void compare(String topic, List<Entry> read, boolean compacted) {
     Map<Long, Entry> found = new HashMap<>();
-    Map<String, Long> latest = new HashMap<>();
     List<Entry> duplicates = new ArrayList<>();
     for (Entry entry : read) {
       if (found.putIfAbsent(entry.id(), entry) != null) {
@@ -140,13 +146,13 @@ final class Ledger {
       } else if (inDoubt.contains(entry.id())) {
         require(topic, entry);
       }
-      latest.merge(entry.partition() + "/" + entry.key(), entry.offset(), Math::max);
     }
+    Map<String, List<Entry>> byKey = read.stream().collect(groupingBy(Entry::key));
     Predicate<Entry> superseded =
         it ->
             compacted
                 && !found.containsKey(it.id())
-                && latest.getOrDefault(it.partition() + "/" + it.key(), -1L) > it.offset();
+                && byKey.getOrDefault(it.key(), List.of()).stream().anyMatch(it::isSupersededBy);
     List<Entry> missing =
         required(topic).stream()
             .filter(it -> !it.equals(found.get(it.id())) && !superseded.test(it))

@@ -63,9 +63,21 @@ class LedgerTest {
   @Test
   void aRecordOfAnAbortedTransactionMustNotBeRead() {
     var aborted = stored(ledger.draft(TOPIC, 0, "a", 0));
-    ledger.deliver("orders", aborted);
+    ledger.deliver(TOPIC, aborted);
 
     assertThat(compare(false, aborted)).hasSize(2).allMatch(it -> it.contains("uncommitted"));
+  }
+
+  @Test
+  void aRecordMayBeDeliveredAgainOnlyUntilItIsCommitted() {
+    var entry = acknowledged("a");
+    ledger.deliver(TOPIC, entry);
+    ledger.deliver(TOPIC, entry);
+    assertThat(ledger.takeViolations()).isEmpty();
+
+    ledger.consume(TOPIC, entry);
+    ledger.deliver(TOPIC, entry);
+    assertThat(ledger.takeViolations()).singleElement().asString().contains("delivered again");
   }
 
   private List<String> compare(boolean compacted, Ledger.Entry... read) {

@@ -155,7 +155,8 @@ final class Links {
     Cluster former = site.primary;
     site.primary = site.mirror;
     site.mirror = former;
-    site.ledger.forgetAcceptedJobs();
+    // The mirror may lack the latest commits.
+    site.ledger.forgetConsumed(Applications.TOPICS);
     site.updateName();
     site.applications.start();
     site.applications.awaitAll();

@@ -29,11 +29,10 @@ final class Mistakes {
             .toList();
     var settings = topics.stream().map(it -> settings(site, it)).toList();
     withConsent(site, "loses-records", "topic delete " + String.join(" ", topics));
-    if (topics.contains(Applications.JOBS)) {
-      // Share groups repeat jobs that were finished out of order.
-      site.ledger.forgetAcceptedJobs();
-    }
     topics.forEach(it -> awaitEntry(site, it, "topic_deletion"));
+    // Share groups repeat jobs that were finished out of order, and the offsets of a group with
+    // members stay in the trash.
+    site.ledger.forgetConsumed(topics);
     maybeDelayUndo(site, List.of(Operation.CRASH));
     topics.forEach(it -> restoreDeleted(site, runbook, it));
     assertThat(topics.stream().map(it -> settings(site, it))).containsExactlyElementsOf(settings);

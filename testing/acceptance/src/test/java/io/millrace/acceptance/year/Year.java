@@ -109,8 +109,8 @@ final class Year {
     // Reading the archive takes seconds.
     var others = site.otherTopics.stream().filter(it -> last || !it.equals(Setup.ARCHIVE)).toList();
     attempt(site, () -> Audit.compare(site, others));
-    attempt(site, () -> Replicas.checkRecords(site, Applications.NOT_COMPACTED));
-    attempt(site, () -> Replicas.checkRecords(site, others));
+    var complete = Stream.concat(Applications.NOT_COMPACTED.stream(), others.stream()).toList();
+    attempt(site, () -> Replicas.checkRecords(site, complete));
     attempt(site, () -> Credentials.checkWithdrawn(site));
     for (Cluster cluster : site.clusters()) {
       attempt(site, () -> audit.checkHealth(cluster));
