@@ -50,6 +50,7 @@ public final class ApplicationChecks implements AutoCloseable {
   private final LagService lag;
   private final TransactionHealth transactions;
   private final BrokerFanOut brokers;
+  private final ConfigView configs;
   private final Clock clock;
   private final GroupHealth groupHealth;
   private final PeriodicTask sampling = new PeriodicTask(SAMPLE_INTERVAL_MS, this::sample);
@@ -71,6 +72,7 @@ public final class ApplicationChecks implements AutoCloseable {
     this.lag = lag;
     this.transactions = transactions;
     this.brokers = brokers;
+    this.configs = configs;
     this.clock = clock;
     this.groupHealth =
         new GroupHealth(topic -> {
@@ -146,6 +148,8 @@ public final class ApplicationChecks implements AutoCloseable {
             lag.withArrivals(Arrivals.INTERACTIVE_TOLERANCE_MS)
                 .thenComposeAsync(this::currentGroupProblems, groups.loop()),
             transactions.problems(),
+            CompletableFuture.completedFuture(
+                RebootstrapHealth.problems(groups.nodeId(), configs.current())),
             CompletableFuture.completedFuture(
                 RetentionHealth.problems(
                     transactions.partitions().table().partitions(), MAX_PER_KIND)));

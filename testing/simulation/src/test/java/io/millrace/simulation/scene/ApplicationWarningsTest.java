@@ -11,6 +11,7 @@ import io.millrace.simulation.link.Site;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -56,6 +57,19 @@ class ApplicationWarningsTest {
 
     commit.run();
     assertThat(warningsAfter(Duration.ofSeconds(1), "transaction_open")).isEmpty();
+  }
+
+  @Test
+  void aSettingThatDisconnectsClientsIsNamedWithItsRemoval() {
+    SiteAdmin admin = start();
+    admin.set(ConfigResource.Type.BROKER, "", "rebootstrap.principals", "User:a").maybeThrow();
+
+    assertThat(warningsAfter(Duration.ofSeconds(1), "clients_disconnected")).hasSize(1);
+    assertThat(site.read(HealthReport.OPERATION, new NoParameters()).problems())
+        .anyMatch(it -> it.remedy().endsWith("config unset broker default rebootstrap.principals"));
+
+    admin.set(ConfigResource.Type.BROKER, "", "rebootstrap.principals", "").maybeThrow();
+    assertThat(warningsAfter(Duration.ofSeconds(1), "clients_disconnected")).isEmpty();
   }
 
   private List<String> warningsAfter(Duration time, String kind) {
