@@ -290,11 +290,8 @@ record TopicRestore(
     }
     Stream<String> later =
         related.stream()
-            .filter(live -> live.item() == null && live.inSync())
-            .flatMap(live ->
-                Stream.of(partitions.get(live.partition().partition()))
-                    .filter(it -> it.copies().stream().noneMatch(LogCopy::inSync))
-                    .filter(it -> it.end() < live.extent().end()))
+            .filter(it -> it.item() == null && it.inSync() && hasLaterRecords(it, partitions))
+            .map(it -> partitions.get(it.partition().partition()))
             .limit(1)
             .map(it ->
                 "Partition %d ends at offset %d, and the later records are only in %s. Read the missing range from this topic, but do not move the clients to it."
@@ -310,6 +307,13 @@ record TopicRestore(
         Stream.concat(later, earlier)
             .map(it -> Risk.of(Risk.Kind.LOSES_RECORDS, "topic " + target, it))
             .toList());
+  }
+
+  /// An in-sync source may seem shorter, because the brokers report at different times.
+  private static boolean hasLaterRecords(LogCopy live, List<PartitionSource> partitions) {
+    PartitionSource source = partitions.get(live.partition().partition());
+    return source.copies().stream().noneMatch(LogCopy::inSync)
+        && source.end() < live.extent().end();
   }
 
   private static boolean hasEarlierRecords(LogCopy copy, List<PartitionSource> partitions) {

@@ -170,19 +170,7 @@ final class Mistakes {
     site.ledger.required(topic).stream()
         .filter(tiered ? isRemoved(site, topic) : _ -> true)
         .forEach(it -> site.ledger.require(copy, it));
-    boolean interrupted = runbook.with("orders", topic).maybeInterrupt("trash restore");
-    Program.Ended restore = runbook.attempt("trash restore");
-    if (site.onceCompacted.contains(topic) && restore.err().contains("known to be complete")) {
-      // A new or restarted replica cannot tell whether another one has the records of its gaps.
-      // The ledger still requires all records.
-      restore = runbook.attempt("trash restore", "--accept", "loses-records");
-    }
-    if (interrupted && restore.exitCode() != 0) {
-      // The repetition is refused if the brokers continue with the first attempt.
-      Wait.until(copy + " exists", () -> runbook.attempt("topic describe").exitCode() == 0);
-    } else {
-      restore.expectSuccess();
-    }
+    restoreRemoved(site, runbook.with("orders", topic), topic);
     site.otherTopics.add(copy);
     // An entry that stays would be taken for that of the next mistake. There may be none.
     site.primary.attempt("trash purge %s --execute --accept loses-records", topic);
@@ -201,6 +189,22 @@ final class Mistakes {
       }
     });
     return restored;
+  }
+
+  private static void restoreRemoved(Site site, Runbook runbook, String topic) {
+    boolean interrupted = runbook.maybeInterrupt("trash restore");
+    Program.Ended restore = runbook.attempt("trash restore");
+    if (site.onceCompacted.contains(topic) && restore.err().contains("known to be complete")) {
+      // A new or restarted replica cannot tell whether another one has the records of its gaps.
+      // The ledger still requires all records.
+      restore = runbook.attempt("trash restore", "--accept", "loses-records");
+    }
+    if (interrupted && restore.exitCode() != 0) {
+      // The repetition is refused if the brokers continue with the first attempt.
+      Wait.until("the copy exists", () -> runbook.attempt("topic describe").exitCode() == 0);
+    } else {
+      restore.expectSuccess();
+    }
   }
 
   /// Whether a record is below the present start of its partition.
