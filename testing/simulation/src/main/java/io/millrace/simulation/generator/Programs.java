@@ -189,6 +189,9 @@ public final class Programs {
         && (selects(random, 2) || (required.has("deleter") && random.oneIn(2)))) {
       settings += " delete.retention.ms=2000";
     }
+    if (compacted && hasEndlessLag()) {
+      settings += " min.compaction.lag.ms=" + Program.SharedTopic.ENDLESS_LAG_MS;
+    }
     if (expires) {
       settings += " retention.ms=" + (slow ? 600_000 : 15_000);
     }
@@ -201,6 +204,10 @@ public final class Programs {
     }
     int partitions = required.equals(Effects.NONE) ? partitions(name, compacted, tiered) : 4;
     return new Program.SharedTopic(name, partitions, Options.parse(settings));
+  }
+
+  private boolean hasEndlessLag() {
+    return required.has(Words.of(Sequence.SHORTER_LAG_BEFORE_A_MOVE));
   }
 
   private int partitions(String topic, boolean compacted, boolean tiered) {
@@ -223,7 +230,7 @@ public final class Programs {
     return "local.retention."
         + random.of(List.of("bytes=1", "bytes=1000", "bytes=4000", "ms=5000"))
         + (random.oneIn(4) ? "" : " file.delete.delay.ms=100")
-        + (compacted && random.oneIn(3) ? " min.compaction.lag.ms=3000" : "");
+        + (compacted && random.oneIn(3) && !hasEndlessLag() ? " min.compaction.lag.ms=3000" : "");
   }
 
   private Stream<Program.Client> clients(Program.SharedTopic topic) {

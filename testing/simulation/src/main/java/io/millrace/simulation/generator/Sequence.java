@@ -1,13 +1,15 @@
 package io.millrace.simulation.generator;
 
 import io.millrace.simulation.program.Options;
+import io.millrace.simulation.program.Program;
 import java.util.List;
 import java.util.stream.Stream;
 
 /// Steps that reach a rare state only in this order, and on these nodes.
 ///
 /// A line has the range of milliseconds since the previous step, the action, and its arguments. `|`
-/// separates choices. `A`, `B` and `C` are different nodes, and `P` is a partition.
+/// separates choices. `A`, `B` and `C` are different nodes, and `P` is a partition. A step runs in
+/// the first cluster, or in the one that `at` names.
 enum Sequence {
   /// A nearly full disk evicts items from the trash.
   EVICTION(
@@ -46,6 +48,39 @@ enum Sequence {
       500-1000 delete-records topic=events partition=P offset=10|-1
       300-1000 alter-partition-reassignments topic=events partition=P replicas=B,C|B
       2000-3000 delete-records topic=events partition=P offset=-1
+      """),
+  /// A new replica copies a log that was compacted by mistake, and then loses records too.
+  COMPACTION_BEFORE_A_MOVE(
+      1,
+      "",
+      """
+      -2000-0 alter-partition-reassignments topic=events partition=P replicas=A|A,C
+      500-1000 incremental-alter-configs topic=events set=cleanup.policy=compact
+      2000-3000 incremental-alter-configs topic=events set=cleanup.policy=delete
+      300-1000 alter-partition-reassignments topic=events partition=P replicas=B,C|B
+      2000-3000 delete-records topic=events partition=P offset=1|-1
+      """),
+  /// The same in a compacted topic, whose new replica cannot tell those gaps from routine ones.
+  SHORTER_LAG_BEFORE_A_MOVE(
+      1,
+      "compaction",
+      """
+      -2000-0 alter-partition-reassignments topic=events partition=P replicas=A|A,C
+      500-1000 incremental-alter-configs topic=events set=min.compaction.lag.ms=0
+      2000-3000 incremental-alter-configs topic=events set=min.compaction.lag.ms=%s
+      300-1000 alter-partition-reassignments topic=events partition=P replicas=B,C|B
+      2000-3000 delete-records topic=events partition=P offset=1|1|-1
+      """
+          .formatted(Program.SharedTopic.ENDLESS_LAG_MS)),
+  /// A failover undoes a trim, and the former primary then takes over again.
+  TRIM_BEFORE_A_FAILOVER(
+      0.5,
+      "pair",
+      """
+      0-0 wan-cut for=2.5
+      600-900 delete-records topic=events partition=P offset=1|3|-1
+      300-800 links/failover at=west link=east-west
+      6000-7000 links/reverse link=east-west
       """),
   /// A new replica does not fit.
   COPY_WITHOUT_SPACE(

@@ -78,7 +78,7 @@ final class TargetedSteps {
         .filter(_ -> effects.sequence().isEmpty())
         .forEach(this::addCommand);
     Words.all(WanFault.class).stream()
-        .filter(effects::has)
+        .filter(this::isUnsequenced)
         .forEach(it -> steps.add(time(), Topology.ORIGIN, it, "for=1.5"));
     unsequencedFaults()
         .filter(it -> !Effects.isSerial(it))
@@ -88,8 +88,13 @@ final class TargetedSteps {
   }
 
   private Stream<FaultKind> unsequencedFaults() {
-    List<String> sequenced = effects.sequence().stream().flatMap(Sequence::actions).toList();
-    return effects.faults().stream().filter(it -> !sequenced.contains(Words.of(it)));
+    return effects.faults().stream().filter(it -> isUnsequenced(Words.of(it)));
+  }
+
+  /// Whether the program needs this action, and its sequence lacks it.
+  private boolean isUnsequenced(String action) {
+    return effects.has(action)
+        && effects.sequence().stream().flatMap(Sequence::actions).noneMatch(action::equals);
   }
 
   private void addSequence(Sequence sequence) {
@@ -110,11 +115,12 @@ final class TargetedSteps {
       line.arguments()
           .values()
           .forEach((key, choices) -> arguments.put(key, random.of(List.of(choices.split("\\|")))));
+      String cluster = Objects.requireNonNullElse(arguments.remove("at"), Topology.ORIGIN);
       String text =
           SYMBOL
               .matcher(new Options(arguments).toString())
               .replaceAll(it -> String.valueOf(symbols.get(it.group())));
-      steps.add(atMs, Topology.ORIGIN, action, text);
+      steps.add(atMs, cluster, action, text);
     }
     periodMs = atMs;
   }
@@ -135,7 +141,7 @@ final class TargetedSteps {
     List<String> order =
         new ArrayList<>(List.of("delete", "create", "pause", "resume", "drop-lease"));
     order.addAll(switches);
-    order.removeIf(it -> !effects.has("links/" + it));
+    order.removeIf(it -> !isUnsequenced("links/" + it));
     int atMs = isShort ? random.between(0, 3_000) : 0;
     for (String command : order) {
       Topology.Edge link = program.topology().links().getFirst();

@@ -138,6 +138,10 @@ public final class Attempt {
     return !isFailover() || assessment().map(LinkPlan.Assessment::leaseMs).isPresent();
   }
 
+  boolean warnedOf(Risk.Kind kind) {
+    return plan != null && plan.review().risks().stream().anyMatch(it -> it.kind() == kind);
+  }
+
   /// Whether the plan said that the mirror lacks records of this partition from before its RPO.
   boolean warnedOfRecopy(TopicPartition partition) {
     return assessment().stream()

@@ -49,6 +49,7 @@ public final class Model {
   private final Set<String> hadAcls = new TreeSet<>();
   private final StatusIsTrue status = new StatusIsTrue(this);
   private final SwitchOffsetsNeverRise switchOffsets = new SwitchOffsetsNeverRise();
+  private final SwitchesKeepEarlierRecords starts = new SwitchesKeepEarlierRecords();
   private final SwitchesPauseBriefly pauses = new SwitchesPauseBriefly();
 
   public Model(Program program, LongSupplier nanos) {
@@ -82,6 +83,7 @@ public final class Model {
         link -> restores.onStatus(cluster, operator.safeBefore(cluster, askedNanos, link), link));
     links.forEach(link -> status.check(cluster, askedNanos, link));
     links.forEach(link -> switchOffsets.check(operator, cluster, link));
+    links.forEach(link -> starts.check(this, cluster, askedNanos, link));
     links.forEach(link -> pauses.check(this, cluster, askedNanos, link));
   }
 

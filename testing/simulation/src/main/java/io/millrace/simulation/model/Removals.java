@@ -24,7 +24,11 @@ final class Removals {
       topic
           .settings()
           .values()
-          .forEach((key, value) -> removals.addSetting(topic.name(), null, key, value));
+          .forEach((key, value) -> {
+            if (!key.equals("cleanup.policy") || topic.isCompactedRoutinely()) {
+              removals.addSetting(topic.name(), null, key, value);
+            }
+          });
     }
     operator.all().filter(it -> it.step.options().has("topic")).forEach(removals::add);
     return removals.all;
@@ -69,6 +73,7 @@ final class Removals {
               value.startsWith("-") ? null : new Removal.Retention(Long.parseLong(value));
           case "retention.bytes" -> value.startsWith("-") ? null : new Removal.Retention(0);
           case "cleanup.policy" -> value.contains("compact") ? new Removal.Compaction() : null;
+          case "min.compaction.lag.ms" -> value.equals("0") ? new Removal.Compaction() : null;
           default -> null;
         };
     if (cause != null) {

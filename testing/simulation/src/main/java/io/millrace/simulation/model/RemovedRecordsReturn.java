@@ -123,7 +123,7 @@ public final class RemovedRecordsReturn {
     // The trash has the log as routine cleanup had left it.
     Predicate<Write.Item> returns =
         later -> restored.stream().anyMatch(log -> log.offsets().containsKey(later.value()));
-    if (topic.isCompacted()
+    if (topic.isCompactedRoutinely()
         && end.isReplaced(item, Write.NEVER, returns, end.view(item.write().cluster))) {
       return Fate.REPLACED;
     }

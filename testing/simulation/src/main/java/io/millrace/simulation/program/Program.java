@@ -31,7 +31,10 @@ public record Program(
     /// The partition that the copier writes to.
     public static final int OUTPUT = 3;
 
-    /// Is part of the name under which the operator restores a topic from the trash.
+    /// Is part of the name under which the operator restores a topic from the trash. A
+    /// `min.compaction.lag.ms` that no clock fault exceeds.
+    public static final String ENDLESS_LAG_MS = "1000000000000000";
+
     public static final String RESTORED = ".restored-";
 
     public SharedTopic(String name, int partitions) {
@@ -40,6 +43,11 @@ public record Program(
 
     public boolean isTiered() {
       return settings.is("remote.storage.enable", "true");
+    }
+
+    /// Whether its own settings compact it during a run.
+    public boolean isCompactedRoutinely() {
+      return isCompacted() && !settings.is("min.compaction.lag.ms", ENDLESS_LAG_MS);
     }
 
     public boolean isCompacted() {
