@@ -40,6 +40,25 @@ record LogCopy(
     return Math.min(offset, extent.end()) - extent.start() - skippedOffsets;
   }
 
+  /// Whether this replica may have fetched the log only after the compaction that `other` undoes.
+  /// It does not count those gaps if its topic is compacted anyway.
+  boolean mayLackOriginalsOf(LogCopy other) {
+    return cause != TrashCause.COMPACTION
+        && other.cause == TrashCause.COMPACTION
+        && other.skippedOffsets == 0
+        && other.createdMs < createdMs
+        && other.extent.start() <= extent.start()
+        && extent.start() < other.extent.committed();
+  }
+
+  /// Whether it has all removed records that `other` has.
+  boolean covers(LogCopy other) {
+    return extent.end() >= other.extent.committed()
+        && skippedOffsets <= other.skippedOffsets
+        && !mayLackOriginalsOf(other)
+        && (!cause.isHead() || extent.start() <= other.extent.start());
+  }
+
   /// Whether one of the two logs is a prefix of the other.
   boolean agreesWith(LogCopy other) {
     long last = Math.min(extent.end(), other.extent.end()) - 1;

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// The copies from which a partition is restored. Each becomes a replica with exactly the offsets
 /// `[start, end)`.
@@ -31,11 +32,14 @@ record PartitionSource(int index, List<LogCopy> copies, long start, long end, bo
       return new PartitionSource(index, List.of(), 0, 0, part == Part.TAIL && all.isEmpty());
     }
     long committed = all.stream().mapToLong(copy -> copy.extent().committed()).max().orElseThrow();
+    Predicate<LogCopy> inDoubt = copy -> all.stream().anyMatch(copy::mayLackOriginalsOf);
+    Predicate<LogCopy> hasNoGaps = inDoubt.negate().and(copy -> copy.skippedOffsets() == 0);
     List<LogCopy> ranked =
         candidates.stream()
             .sorted(
                 Comparator.comparing(
                         (LogCopy copy) -> part == Part.WHOLE ? 0 : copy.offsetsBelow(committed))
+                    .thenComparing(copy -> !inDoubt.test(copy))
                     .thenComparing(LogCopy::inSync)
                     .thenComparingInt(LogCopy::lastEpoch)
                     .thenComparingLong(copy -> copy.extent().end())
@@ -50,8 +54,7 @@ record PartitionSource(int index, List<LogCopy> copies, long start, long end, bo
           copy.extent().end() >= best.extent().end()
               || (copy.inSync() && copy.extent().end() >= committed);
       // Equal counts of skipped offsets do not prove that two copies lack the same records.
-      boolean sameRecords =
-          copy.equals(best) || (copy.skippedOffsets() == 0 && best.skippedOffsets() == 0);
+      boolean sameRecords = copy.equals(best) || (hasNoGaps.test(copy) && hasNoGaps.test(best));
       if (complete
           && sameRecords
           && copy.extent().start() <= best.extent().start()
@@ -73,7 +76,6 @@ record PartitionSource(int index, List<LogCopy> copies, long start, long end, bo
         List.copyOf(equal.values()),
         best.extent().start(),
         equal.values().stream().mapToLong(copy -> copy.extent().end()).min().orElseThrow(),
-        part == Part.TAIL
-            || (current && best.extent().end() >= required && best.skippedOffsets() == 0));
+        part == Part.TAIL || (current && best.extent().end() >= required && hasNoGaps.test(best)));
   }
 }

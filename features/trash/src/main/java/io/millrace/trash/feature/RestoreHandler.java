@@ -1,7 +1,6 @@
 package io.millrace.trash.feature;
 
 import io.millrace.admin.api.RequestParser;
-import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations.Restore;
@@ -27,14 +26,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.image.TopicsImage;
+import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
 /// Serves `trash/restore`.
@@ -163,58 +161,15 @@ record RestoreHandler(
         found.entry(), target, ranges, settings, permitted, notes, restore.review());
   }
 
+  /// A topic with another id is included only with consent, or if no other one is left.
   private RestorePlan planGroup(
       OperationContext context, Survey.Found found, Restore request, boolean replaces) {
-    TrashEntry entry = found.entry();
-    if (request.as() != null || !request.config().isEmpty()) {
-      throw new InvalidRequestException("A new name and settings apply only to topics.");
-    }
-    context.require(AclOperation.READ, ResourceType.GROUP, entry.name());
-    List<SavedOffsets.Offset> offsets = restorable(context, found);
-    Review review = Review.SAFE;
-    if (offsets.isEmpty()) {
-      review =
-          Review.refused(
-              "The topics of these offsets were deleted, or you may not read them. Restore deleted topics first.");
-    } else if (isPartial(found, offsets) && found.hasReference(request.name())) {
-      review =
-          Review.refused(
-              "Some topics of these offsets were deleted, or you may not read them. To restore the others, use the entry's id "
-                  + entry.id()
-                  + ".");
-    } else if (replaces) {
-      review =
-          Review.of(
-              Risk.of(
-                  Risk.Kind.LOSES_OFFSETS,
-                  entry.resource(),
-                  "Replaces the current offsets, which go to the trash."));
-    }
-    return new RestorePlan(
-        entry,
-        entry.name(),
-        offsets.stream()
-            .map(it -> new Risk.Range(it.partition(), it.offset(), it.offset()))
-            .toList(),
-        Map.of(),
-        List.of(entry.name()),
-        isPartial(found, offsets)
-            ? List.of("Offsets are restored only for existing topics that you may read.")
-            : List.of(),
-        review);
-  }
-
-  private List<SavedOffsets.Offset> restorable(OperationContext context, Survey.Found found) {
-    TopicsImage topics = broker.quorum().image().topics();
-    return found.saved().getFirst().offsets().stream()
-        .filter(it ->
-            topics.getTopic(Uuid.fromString(it.topicId())) != null
-                && context.may(AclOperation.READ, ResourceType.TOPIC, it.partition().topic()))
-        .toList();
-  }
-
-  private static boolean isPartial(Survey.Found found, List<SavedOffsets.Offset> offsets) {
-    return offsets.size() < found.saved().getFirst().offsets().size();
+    context.require(AclOperation.READ, ResourceType.GROUP, found.entry().name());
+    MetadataImage image = broker.quorum().image();
+    boolean byName =
+        request.accept().contains(Risk.Kind.SKIPS_RECORDS.toString())
+            || GroupRestore.decide(context, found, image, false).offsets().isEmpty();
+    return GroupRestore.decide(context, found, image, byName).describe(request, replaces);
   }
 
   @Override
@@ -242,23 +197,27 @@ record RestoreHandler(
                 context,
                 plan.entry().id(),
                 null,
-                (survey, found) -> {
-                  if (found.entry().isGroup()) {
-                    List<SavedOffsets.Offset> offsets = restorable(context, found);
-                    return calls
-                        .write(offsets, true)
-                        .thenCompose(_ ->
-                            calls.discard(
-                                survey,
-                                node ->
-                                    new LocalTrash.Discard(
-                                        isPartial(found, offsets) ? List.of() : found.itemsOf(node),
-                                        List.of(),
-                                        List.of(),
-                                        List.of())));
-                  }
-                  return restoreTopic(context, survey, found, plan, List.of());
-                }));
+                (survey, found) ->
+                    found.entry().isGroup()
+                        ? restoreGroup(context, survey, found, plan)
+                        : restoreTopic(context, survey, found, plan, List.of())));
+  }
+
+  private CompletableFuture<Void> restoreGroup(
+      OperationContext context, Survey survey, Survey.Found found, RestorePlan plan) {
+    boolean byName = plan.review().requiredConsent().contains(Risk.Kind.SKIPS_RECORDS.toString());
+    var restore = GroupRestore.decide(context, found, broker.quorum().image(), byName);
+    return calls
+        .write(restore.offsets(), true)
+        .thenCompose(_ ->
+            calls.discard(
+                survey,
+                node ->
+                    new LocalTrash.Discard(
+                        restore.keepsEntry() ? List.of() : found.itemsOf(node),
+                        List.of(),
+                        List.of(),
+                        List.of())));
   }
 
   /// If a broker cannot stage its copies, the restore is decided again: first with what that broker

@@ -21,12 +21,7 @@ record SavedOffsets(
     List<Offset> offsets) {
   SavedOffsets withTopicId(String former, String next) {
     List<Offset> replaced =
-        offsets.stream()
-            .map(it ->
-                it.topicId.equals(former)
-                    ? new Offset(it.group, it.share, it.partition, next, it.offset, it.metadata)
-                    : it)
-            .toList();
+        offsets.stream().map(it -> it.topicId.equals(former) ? it.withTopicId(next) : it).toList();
     return new SavedOffsets(id, cause, origin, subject, timeMs, replaced);
   }
 
@@ -55,6 +50,10 @@ record SavedOffsets(
       String topicId,
       long offset,
       String metadata) {
+    Offset withTopicId(String next) {
+      return new Offset(group, share, partition, next, offset, metadata);
+    }
+
     /// Whether the partition had no offset before a reset.
     boolean isAbsent() {
       return offset == UndoReference.NO_OFFSET;

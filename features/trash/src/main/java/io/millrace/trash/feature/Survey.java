@@ -21,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -51,6 +52,11 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
       List<SavedOffsets> saved) {
     boolean hasReference(String reference) {
       return UndoReference.matches(reference, entry, topicId, part);
+    }
+
+    /// When the first broker removed records. Only for an entry with copies.
+    long beginMs() {
+      return copies.getFirst().createdMs();
     }
 
     List<String> itemsOf(int broker) {
@@ -146,8 +152,7 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
     }
     // The replicas have moved in between, so no copy has the records of both removals.
     return earlier.stream()
-        .map(LogCopy::extent)
-        .allMatch(it -> it.start() < extent.start() && it.end() < extent.committed());
+        .allMatch(it -> it.extent().end() < extent.committed() && !copy.covers(it));
   }
 
   private Found ofCopies(List<LogCopy> copies, Map<String, List<SavedOffsets>> ofTopics) {
@@ -284,17 +289,19 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
     return matches.stream().filter(it -> it.entry.offsetCount() > 0).findFirst().orElse(newest);
   }
 
-  /// By broker, the ids of those entries that would lose a partition or their group offsets with
-  /// its disks.
-  SortedMap<Integer, List<String>> onlyCopies(List<Found> entries) {
+  /// By broker, the ids of those entries that would lose records or their group offsets with its
+  /// disks.
+  ///
+  /// @param isLeaving the brokers whose copies do not replace another one's
+  SortedMap<Integer, List<String>> onlyCopies(List<Found> entries, IntPredicate isLeaving) {
     Map<String, Integer> savers = new HashMap<>();
     reports.brokers().forEach((id, it) -> it.saved().forEach(saved -> savers.put(saved.id(), id)));
     SortedMap<Integer, List<String>> result = new TreeMap<>();
     for (Found found : entries) {
       Stream<Integer> withRecords =
           found.copies.stream().collect(Collectors.groupingBy(LogCopy::partition)).values().stream()
-              .filter(it -> it.size() == 1)
-              .map(it -> it.getFirst().broker());
+              .flatMap(all -> all.stream().filter(it -> !isCovered(it, all, isLeaving)))
+              .map(LogCopy::broker);
       Stream.concat(
               withRecords,
               found.saved.stream().flatMap(it -> Stream.ofNullable(savers.get(it.id()))))
@@ -302,6 +309,12 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
           .forEach(id -> result.computeIfAbsent(id, _ -> new ArrayList<>()).add(found.entry.id()));
     }
     return result;
+  }
+
+  private static boolean isCovered(LogCopy copy, List<LogCopy> all, IntPredicate isLeaving) {
+    return all.stream()
+        .anyMatch(
+            it -> it.broker() != copy.broker() && !isLeaving.test(it.broker()) && it.covers(copy));
   }
 
   boolean isComplete() {

@@ -6,6 +6,7 @@ import io.millrace.admin.text.Counts;
 import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.metadata.controller.OutdatedSettings;
 import io.millrace.metadata.link.LinkedTopic;
+import io.millrace.trash.TrashCause;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,6 +41,9 @@ record TopicRestore(
     boolean keepsEntry,
     Review review) {
 
+  /// The brokers' times of one removal differ by less than this.
+  private static final long SPREAD_MS = 60_000;
+
   /// @param unusable the brokers that have failed to stage their copies
   static TopicRestore decide(
       Survey survey,
@@ -52,14 +56,7 @@ record TopicRestore(
             .all(LocalTrash.Report::copies)
             .filter(copy -> copy.topicId().equals(found.topicId()))
             .toList();
-    var own = byPartition(found.copies().stream());
-    // Partitions that have lost nothing return as they are, or as they were deleted.
-    var untouched =
-        byPartition(
-            related.stream()
-                .filter(copy ->
-                    found.part() == Part.HEAD
-                        && (copy.item() == null || Survey.partOf(copy.cause()) == Part.WHOLE)));
+    Map<Integer, List<LogCopy>> sources = sources(survey, found, related);
     int count =
         related.stream()
             .mapToInt(copy -> copy.partition().partition() + 1)
@@ -69,7 +66,7 @@ record TopicRestore(
             .mapToObj(index ->
                 PartitionSource.choose(
                     index,
-                    own.getOrDefault(index, untouched.getOrDefault(index, List.of())),
+                    sources.getOrDefault(index, List.of()),
                     found.part(),
                     unusable,
                     survey.unreached().isEmpty()))
@@ -114,6 +111,29 @@ record TopicRestore(
             || !review.requiredConsent().isEmpty()
             || hasSeveralDeletions(found),
         review);
+  }
+
+  /// By partition, the copies to choose from. A partition that has lost nothing returns as it is,
+  /// or as it was deleted. But the item of an earlier entry also receives a partition's later
+  /// removals, while another partition may have begun a new entry.
+  private static Map<Integer, List<LogCopy>> sources(
+      Survey survey, Survey.Found found, List<LogCopy> related) {
+    Map<Integer, List<LogCopy>> sources = new TreeMap<>();
+    if (found.part() == Part.HEAD) {
+      sources.putAll(
+          byPartition(
+              related.stream()
+                  .filter(it -> it.item() == null || Survey.partOf(it.cause()) == Part.WHOLE)));
+      survey.entries().stream()
+          .filter(it -> it.part() == Part.HEAD && it.topicId().equals(found.topicId()))
+          .filter(it -> it.beginMs() < found.beginMs())
+          .sorted(Comparator.comparingLong(Survey.Found::beginMs))
+          .map(it ->
+              it.copies().stream().filter(copy -> copy.removedMs() > found.beginMs() - SPREAD_MS))
+          .forEach(it -> sources.putAll(byPartition(it)));
+    }
+    sources.putAll(byPartition(found.copies().stream()));
+    return sources;
   }
 
   /// The leader of an incomplete log would replace the entry's later remote segments. Without any
@@ -326,9 +346,16 @@ record TopicRestore(
     List<String> items = new ArrayList<>(source.itemsOf(broker));
     source.copies().stream()
         .filter(it -> source.part() == Part.HEAD && it.broker() == broker)
-        .filter(it -> hasEarlierRecords(it, partitions))
+        .filter(it -> hasEarlierRecords(it, partitions) || mayHaveOtherOriginals(it))
         .forEach(it -> items.remove(it.item()));
     return items;
+  }
+
+  /// The restored copies may have undone only a second compaction.
+  private boolean mayHaveOtherOriginals(LogCopy copy) {
+    return copy.cause() == TrashCause.COMPACTION
+        && partitions.get(copy.partition().partition()).copies().stream()
+            .allMatch(it -> it.createdMs() > copy.removedMs());
   }
 
   /// Whether the new topic takes the place of a deleted one, with all its offsets.

@@ -29,6 +29,7 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.loader.LoaderManifest;
+import org.apache.kafka.metadata.BrokerRegistration;
 
 /// The trash. It must receive images before tiered storage, which asks it about deleted topics.
 public final class TrashFeature implements Feature {
@@ -129,7 +130,7 @@ public final class TrashFeature implements Feature {
           new PurgeHandler(calls, history, rows, broker.world().clock(), running));
     }
 
-    private static TrashOperations.Listing listing(OperationContext context, Survey survey) {
+    private TrashOperations.Listing listing(OperationContext context, Survey survey) {
       List<TrashOperations.Eviction> evictions = new ArrayList<>();
       survey
           .reports()
@@ -145,7 +146,12 @@ public final class TrashFeature implements Feature {
           entries.stream().map(Survey.Found::entry).toList(),
           evictions,
           survey.reports().mapReasons(context::redact).unavailable(),
-          survey.onlyCopies(entries));
+          survey.onlyCopies(entries, this::isCordoned));
+    }
+
+    private boolean isCordoned(int id) {
+      return broker.quorum().image().cluster().broker(id) instanceof BrokerRegistration registered
+          && !registered.hasUncordonedDirs();
     }
 
     @Override

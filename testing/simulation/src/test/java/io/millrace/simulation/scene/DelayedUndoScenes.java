@@ -76,14 +76,57 @@ public final class DelayedUndoScenes {
     assertThat(listing.dependentOn(2)).isEmpty();
   }
 
+  public static void aCopyIsNotReplacedByOneThatBeginsLater() {
+    var c = new TrashCluster(3, QUICK, Map.of("min.insync.replicas", "1"));
+    trimAndMove(c);
+    trim(c, 8);
+
+    TrashOperations.Listing listing = TrashCluster.list(c.site);
+
+    assertThat(listing.dependentOn(1)).isEqualTo(listing.entries()).hasSize(1);
+    assertThat(listing.dependentOn(2)).isEmpty();
+  }
+
+  public static void aTrimReturnsInAPartitionThatSharesTheItemOfAnEarlierOne() {
+    var c = new TrashCluster(3, QUICK, Map.of("min.insync.replicas", "1"));
+    var other = new TopicPartition("orders", 1);
+    c.site.produce(other, "a", "b", "c").maybeThrow();
+    List<String> records = read(c.site, other);
+    c.admin.deleteRecords(other, 1).maybeThrow();
+    trimAndMove(c);
+    c.admin.deleteRecords(other, 2).maybeThrow();
+    trim(c, 15);
+
+    c.restore("orders", "copy");
+
+    c.expect(new TopicPartition("copy", 1), records);
+    assertThat(c.causes()).containsExactly("trim");
+  }
+
+  public static void aGroupReturnsWithConsentToAnotherTopicOfTheSameName() {
+    var c = new TrashCluster(1, QUICK, Map.of());
+    c.write(5);
+    c.admin.commit("billing", ORDERS, 3);
+    c.admin.deleteGroup("billing");
+    c.delete("orders");
+    c.site.createTopic("orders", 1, Map.of());
+    c.write(5);
+    assertThatThrownBy(() -> c.restore("billing", null)).hasMessageContaining("skips-records");
+
+    c.restore("billing", null, "skips-records");
+
+    assertThat(c.admin.committed("billing")).isEqualTo(3);
+    assertThat(c.causes()).contains("group_deletion");
+  }
+
   public static void aGroupReturnsAfterItsDeletedTopic() {
-    var c = new TrashCluster(3, QUICK, Map.of());
+    var c = new TrashCluster(1, QUICK, Map.of());
     c.write(5);
     c.admin.commit("billing", ORDERS, 3);
     c.admin.deleteGroup("billing");
     c.delete("orders");
     TrashEntry group = TrashCluster.list(c.site).entries().getLast();
-    assertThat(TrashCluster.list(c.site).onlyCopies()).containsValue(List.of(group.id()));
+    assertThat(TrashCluster.list(c.site).dependentOn(1)).contains(group);
     assertThatThrownBy(() -> c.restore("billing", null)).hasMessageContaining("topics first");
 
     c.restore("orders", null);
