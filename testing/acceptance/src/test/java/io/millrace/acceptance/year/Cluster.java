@@ -290,7 +290,12 @@ final class Cluster implements AutoCloseable {
 
   /// Waits for a problem of this kind, and runs the commands of its remedy.
   void remedy(String kind) {
-    String remedy = awaitProblem(kind).path("remedy").asText();
+    // It has a placeholder while a broker does not respond.
+    String remedy =
+        Wait.until(
+            "the remedy is complete",
+            () -> awaitProblem(kind).path("remedy").asText(),
+            it -> !it.contains("HOST:PORT"));
     var commands = Pattern.compile("millrace ([^`&]+)").matcher(remedy).results().toList();
     assertThat(commands).as("commands in: %s", remedy).isNotEmpty();
     commands.forEach(it -> run("%s", it.group(1).strip()));
