@@ -12,6 +12,7 @@ import io.millrace.simulation.scene.LedgerScenes;
 import io.millrace.simulation.scene.LinkPermissionScenes;
 import io.millrace.simulation.scene.LinkSecurityScenes;
 import io.millrace.simulation.scene.LinkStorageScenes;
+import io.millrace.simulation.scene.LinkedUndoScenes;
 import io.millrace.simulation.scene.LostHistoryScenes;
 import io.millrace.simulation.scene.MirrorGuardScenes;
 import io.millrace.simulation.scene.MirrorScenes;
@@ -48,6 +49,7 @@ class LinkScenesTest {
         DeletedSwitchScenes.class,
         DeletedLinkScenes.class,
         IncompleteMirrorScenes.class,
+        LinkedUndoScenes.class,
         LinkStorageScenes.class,
         LostHistoryScenes.class,
         LastBatchScenes.class,

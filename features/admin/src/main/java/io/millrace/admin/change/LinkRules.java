@@ -69,7 +69,7 @@ public final class LinkRules implements Rules {
               Kind.LOSES_RECORDS,
               "This is a mirror of link "
                   + role.link()
-                  + ". A failover lacks its records until they are copied again, which requires that the source still has them."));
+                  + ". A failover lacks its records. Unless the source has created the topic again, only a new link copies them."));
     }
     return sourceAction(change, role, facts)
         .map(action ->

@@ -31,6 +31,7 @@ public final class SourceChecks {
   private static final String GROUPS = "groups";
   private static final String USERS = "users";
   private static final String CLIENTS = "clients";
+  private static final String STARTS = "starts";
   private static final String WAY_BACK = "way-back";
 
   /// The key that shows that the way back has worked. A link may be one-way on purpose.
@@ -56,7 +57,16 @@ public final class SourceChecks {
     return CompletableFuture.allOf(
         maybeRun(TOPICS, new TopicVisibility(host, link)::check),
         maybeRun(USERS, new SourceUsers(host, link)::refresh),
-        maybeRun(GROUPS, new SourceGroups(host, link, source)::missing));
+        maybeRun(GROUPS, new SourceGroups(host, link, source)::missing),
+        maybeCheckStarts(source));
+  }
+
+  /// Never fails, because the status already reports a partition without a leader.
+  private CompletableFuture<?> maybeCheckStarts(RemoteMetadata source) {
+    return link.isFormerPrimary(host.image())
+        ? maybeRun(STARTS, new EarlierRecords(host, link, source)::warnings)
+            .exceptionally(_ -> null)
+        : completedFuture(null);
   }
 
   /// The round does not wait, because a firewall can delay this check until its timeout.

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
-/// The risks that concern a link's groups, users, settings and permissions.
+/// The risks that concern a link's log starts, groups, users, settings and permissions.
 public record SyncReview(LinkHost host, Link link) {
 
   public CompletableFuture<List<Risk>> beforeCreation(RemoteMetadata source) {
     return all(
         List.of(
             new TopicVisibility(host, link).check(),
-            orUnknown(new GroupSettingsSync(new SourceGroups(host, link, source)).read()),
+            orUnknown("groups", new GroupSettingsSync(new SourceGroups(host, link, source)).read()),
             SourceChecks.wayBack(host, link)));
   }
 
@@ -31,10 +31,11 @@ public record SyncReview(LinkHost host, Link link) {
         all(
             List.of(
                 new TopicVisibility(host, link).check(),
-                orUnknown(new GroupRisks(host, link).beforeSwitch(groups)),
+                orUnknown("topics", new EarlierRecords(host, link, source).check()),
+                orUnknown("groups", new GroupRisks(host, link).beforeSwitch(groups)),
                 new GroupRisks(host, link).shareGroups(true),
-                orUnknown(groups.missing()),
-                orUnknown(new GroupSettingsSync(groups).read()),
+                orUnknown("groups", groups.missing()),
+                orUnknown("groups", new GroupSettingsSync(groups).read()),
                 new SourceUsers(host, link).currentRisks(),
                 link.state().isSwitching()
                     ? completedFuture(List.of())
@@ -91,15 +92,16 @@ public record SyncReview(LinkHost host, Link link) {
         .toList();
   }
 
-  /// A plan is possible while a coordinator of the source is loading. A running switch tries again.
-  private CompletableFuture<List<Risk>> orUnknown(CompletableFuture<List<Risk>> check) {
+  /// A plan is possible while the source elects or loads. A running switch tries again.
+  private CompletableFuture<List<Risk>> orUnknown(
+      String resource, CompletableFuture<List<Risk>> check) {
     return link.state().isSwitching()
         ? check
         : check.exceptionally(failure ->
             List.of(
                 Risk.of(
                     Risk.Kind.UNKNOWN,
-                    "groups",
+                    resource,
                     "The check at the source has failed: " + Errors.forException(failure) + ".")));
   }
 

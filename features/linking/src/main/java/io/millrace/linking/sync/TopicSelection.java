@@ -105,9 +105,10 @@ public record TopicSelection(
       return "another topic named " + name + " exists in this cluster";
     }
     if (LinkedTopic.TABLE.get(image, name) instanceof LinkedTopic deleted
+        && deleted.isMirror()
         && deleted.topicId().equals(id)
         && Link.find(image, deleted.link()) != null) {
-      return "its mirror was deleted in this cluster";
+      return "its mirror was deleted in this cluster. To copy it again, follow \"Replace a mirror\" in docs/internals/links.md";
     }
     return Topic.isValid(name) ? null : "the name is too long with the prefix " + link.prefix();
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /// The link to the standby cluster. The applications follow a switch by a shared name. A cluster of
 /// the previous release cannot trust another CA, so its applications are restarted instead.
@@ -173,11 +174,16 @@ final class Links {
     }
   }
 
-  /// A mirror fails if its source is created again under the same name.
+  /// A mirror fails if its source has returned with another id.
   static void replaceFailedMirror(Site site, String topic) {
-    if (site.mirror != null) {
+    if (site.mirror != null && !id(site.mirror, topic).equals(id(site.primary, topic))) {
       site.mirror.run("topic delete %s --accept loses-records", topic);
     }
+  }
+
+  private static Uuid id(Cluster cluster, String topic) {
+    return Wait.until(
+        "the id of " + topic, () -> cluster.administrator().describe(topic).topicId(), _ -> true);
   }
 
   /// Retention may have deleted records before they were mirrored.

@@ -1,0 +1,102 @@
+package io.millrace.simulation.scene;
+
+import static io.millrace.simulation.scene.LinkPair.LINK;
+import static io.millrace.simulation.scene.LinkPair.ORDERS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.millrace.admin.link.LinkOperations;
+import io.millrace.admin.link.LinkSpec;
+import io.millrace.admin.link.LinkState;
+import io.millrace.admin.plan.Risk;
+import io.millrace.admin.trash.TrashOperations;
+import java.util.List;
+import java.util.Map;
+
+/// A link switches after a mistake at its primary.
+public final class LinkedUndoScenes {
+  private LinkedUndoScenes() {}
+
+  public static void theWayBackNeedsConsentToRepeatATrim() {
+    LinkPair pair = failOverAfterTrim(Map.of());
+    pair.runSeconds(10);
+
+    assertThat(pair.east.read(LinkOperations.FAILOVER, LINK).review().risks())
+        .anyMatch(it -> it.detail().contains("orders-0 before offset 1") && !it.consentRequired());
+    LinkPair.applyWithConsent(pair.east, LinkOperations.REVERSE, LINK, "loses-records");
+    pair.await(pair.east, LinkState.PRIMARY);
+  }
+
+  public static void aReplacedMirrorKeepsTheRecordsThatAFailoverHasKept() {
+    LinkPair pair = failOverAfterTrim(Map.of());
+
+    new SiteAdmin(pair.clusters, pair.east).deleteTopic("orders");
+    pair.east.apply(LinkOperations.DELETE, LINK);
+    pair.runSeconds(5);
+    pair.east.apply(LinkOperations.CREATE, LinkSpec.of(LINK.name(), "west", List.of()));
+    pair.runSeconds(5);
+    pair.reverseTo(pair.east);
+
+    assertThat(pair.east.values(ORDERS)).containsExactly("a", "b");
+  }
+
+  /// The segment stays at the new primary, because its later record has not expired.
+  public static void expiredRecordsDoNotDelayTheWayBack() {
+    LinkPair pair = failOverAfterTrim(Map.of("retention.ms", "60000"));
+    pair.runSeconds(30);
+    pair.write(pair.west, "c");
+    pair.runSeconds(35);
+
+    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b", "c");
+    assertThat(pair.east.read(LinkOperations.REVERSE, LINK).review().risks()).isEmpty();
+  }
+
+  public static void aSizeLimitNeedsNoConsent() {
+    LinkPair pair = failOverAfterTrim(Map.of("retention.bytes", "1000000"));
+
+    assertThat(pair.east.read(LinkOperations.REVERSE, LINK).review().risks())
+        .extracting(Risk::kind, Risk::consentRequired)
+        .containsExactly(tuple(Risk.Kind.LOSES_RECORDS, false));
+  }
+
+  public static void aTopicThatTheFormerPrimaryHasDeletedIsMirroredThere() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    pair.reverseTo(pair.west);
+    pair.runSeconds(5);
+    new SiteAdmin(pair.clusters, pair.west).deleteTopic("orders");
+    pair.runSeconds(5);
+
+    pair.reverseTo(pair.east);
+    pair.write(pair.east, "b");
+    pair.runSeconds(5);
+
+    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b");
+  }
+
+  public static void anUndoOfOffsetsAtTheFormerPrimaryNeedsConsent() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    east.commit("billing", ORDERS, 1);
+    east.deleteGroup("billing");
+    pair.reverseTo(pair.west);
+
+    var restore = new TrashOperations.Restore("billing", null, null, List.of(), List.of());
+
+    assertThatThrownBy(() -> pair.east.apply(TrashOperations.RESTORE, restore))
+        .hasMessageContainingAll("reset it there", "--accept skips-records");
+  }
+
+  /// Only `east` lacks the first of two records.
+  private static LinkPair failOverAfterTrim(Map<String, String> settings) {
+    var pair = new LinkPair(1).mirroring(settings);
+    pair.write(pair.east, "b");
+    pair.awaitEqual(ORDERS);
+    pair.clusters.isolate(pair.east);
+    new SiteAdmin(pair.clusters, pair.east).deleteRecords(ORDERS, 1).maybeThrow();
+    pair.failOver();
+    pair.heal();
+    pair.await(pair.west, LinkState.PRIMARY);
+    return pair;
+  }
+}
