@@ -69,15 +69,18 @@ public record ListedOffset(
     return offset;
   }
 
+  /// @throws ApiException unless the partition has an offset
+  public long require() {
+    if (orThrow() < 0) {
+      throw exception(partition, Errors.OFFSET_NOT_AVAILABLE);
+    }
+    return offset;
+  }
+
   /// @throws ApiException unless every partition has an offset
   public static Map<TopicPartition, Long> requireAll(Map<TopicPartition, ListedOffset> listed) {
     Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
-    listed.forEach((id, result) -> {
-      if (result.orThrow() < 0) {
-        throw exception(id, Errors.OFFSET_NOT_AVAILABLE);
-      }
-      offsets.put(id, result.offset);
-    });
+    listed.forEach((id, result) -> offsets.put(id, result.require()));
     return offsets;
   }
 }

@@ -233,13 +233,27 @@ public final class RemoteCluster {
       Collection<TopicIdPartition> partitions,
       long timestamp,
       IsolationLevel isolation) {
+    return lookUpOffsets(metadata, partitions, timestamp, isolation)
+        .thenApply(found -> {
+          Map<TopicIdPartition, Long> offsets = new LinkedHashMap<>();
+          found.forEach((id, listed) -> offsets.put(id, listed.require()));
+          return offsets;
+        });
+  }
+
+  /// The same with each partition's own result.
+  public CompletableFuture<Map<TopicIdPartition, ListedOffset>> lookUpOffsets(
+      RemoteMetadata metadata,
+      Collection<TopicIdPartition> partitions,
+      long timestamp,
+      IsolationLevel isolation) {
     Map<Node, Map<TopicPartition, TopicIdPartition>> byLeader = new LinkedHashMap<>();
     for (TopicIdPartition id : partitions) {
       byLeader
           .computeIfAbsent(metadata.leader(id), _ -> new LinkedHashMap<>())
           .put(new TopicPartition(metadata.name(id.topicId()), id.partition()), id);
     }
-    Map<TopicIdPartition, Long> result = new LinkedHashMap<>();
+    Map<TopicIdPartition, ListedOffset> result = new LinkedHashMap<>();
     return Requests.forAll(
             byLeader.entrySet(),
             led ->
@@ -247,7 +261,7 @@ public final class RemoteCluster {
                         led.getKey(),
                         PartitionRequests.listOffsets(
                             PartitionRequests.at(led.getValue().keySet(), timestamp), isolation))
-                    .thenApply(response -> ListedOffset.requireAll(ListedOffset.parse(response)))
+                    .thenApply(ListedOffset::parse)
                     .thenAccept(offsets ->
                         led.getValue()
                             .forEach((name, id) ->

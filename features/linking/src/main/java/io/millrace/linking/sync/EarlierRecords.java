@@ -78,7 +78,6 @@ record EarlierRecords(LinkHost host, Link link, RemoteMetadata source) {
     CompletableFuture<Map<TopicIdPartition, Long>> unexpired =
         config.delete() && config.retentionMs() >= 0 && config.retentionMs() < host.nowMs()
             ? startingEarlier(starts, host.nowMs() - config.retentionMs())
-                .exceptionally(_ -> starts)
             : completedFuture(starts);
     boolean hasSizeLimit = config.delete() && config.retentionBytes() >= 0;
     return unexpired.thenApply(found ->
@@ -93,12 +92,15 @@ record EarlierRecords(LinkHost host, Link link, RemoteMetadata source) {
   private CompletableFuture<Map<TopicIdPartition, Long>> startingEarlier(
       Map<TopicIdPartition, Long> starts, long timestamp) {
     return host.remote(link)
-        .listOffsets(source, starts.keySet(), timestamp, IsolationLevel.READ_UNCOMMITTED)
+        .lookUpOffsets(source, starts.keySet(), timestamp, IsolationLevel.READ_UNCOMMITTED)
         .thenApply(found -> {
-          Map<TopicIdPartition, Long> earlier = new LinkedHashMap<>(starts);
-          earlier
-              .entrySet()
-              .removeIf(it -> Objects.requireNonNull(found.get(it.getKey())) >= it.getValue());
+          Map<TopicIdPartition, Long> earlier = new LinkedHashMap<>();
+          starts.forEach((id, start) -> {
+            long offset = Objects.requireNonNull(found.get(id)).orThrow();
+            if (0 <= offset && offset < start) {
+              earlier.put(id, start);
+            }
+          });
           return earlier;
         });
   }
@@ -107,7 +109,7 @@ record EarlierRecords(LinkHost host, Link link, RemoteMetadata source) {
     return Risk.of(
         Risk.Kind.LOSES_RECORDS,
         "topic " + id.topic(),
-        "The source has records of %s before offset %d, which this cluster has deleted. After a switch, the source deletes them too. To keep them, follow \"Replace a mirror\" in docs/internals/links.md first."
+        "The source has records of %s before offset %d, which this cluster has deleted. As the mirror, the source would delete them too. To keep them, follow \"Replace a mirror\" in docs/internals/links.md first."
             .formatted(id.topicPartition(), start));
   }
 }

@@ -61,12 +61,18 @@ public final class SourceChecks {
         maybeCheckStarts(source));
   }
 
-  /// Never fails, because the status already reports a partition without a leader.
+  /// It lists the offsets of most partitions, so it runs seldom. It never fails, because the status
+  /// already reports a partition without a leader.
   private CompletableFuture<?> maybeCheckStarts(RemoteMetadata source) {
-    return link.isFormerPrimary(host.image())
-        ? maybeRun(STARTS, new EarlierRecords(host, link, source)::warnings)
-            .exceptionally(_ -> null)
-        : completedFuture(null);
+    if (host.nanos() < dueNanos.getOrDefault(STARTS, Long.MIN_VALUE)
+        || !link.isFormerPrimary(host.image())) {
+      return completedFuture(null);
+    }
+    return new EarlierRecords(host, link, source)
+        .warnings()
+        .thenCompose(risks -> record(host, link, STARTS, risks))
+        .thenRun(() -> dueNanos.put(STARTS, host.nanos() + BACKOFF_NANOS))
+        .exceptionally(_ -> null);
   }
 
   /// The round does not wait, because a firewall can delay this check until its timeout.

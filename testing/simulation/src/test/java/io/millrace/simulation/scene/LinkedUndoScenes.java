@@ -11,6 +11,7 @@ import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.link.LinkState;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.trash.TrashOperations;
+import io.millrace.simulation.link.LinkedClusters;
 import java.util.List;
 import java.util.Map;
 
@@ -20,7 +21,7 @@ public final class LinkedUndoScenes {
 
   public static void theWayBackNeedsConsentToRepeatATrim() {
     LinkPair pair = failOverAfterTrim(Map.of());
-    pair.runSeconds(10);
+    pair.runSeconds(70);
 
     assertThat(pair.east.read(LinkOperations.FAILOVER, LINK).review().risks())
         .anyMatch(it -> it.detail().contains("orders-0 before offset 1") && !it.consentRequired());
@@ -41,15 +42,17 @@ public final class LinkedUndoScenes {
     assertThat(pair.east.values(ORDERS)).containsExactly("a", "b");
   }
 
-  /// The segment stays at the new primary, because its later record has not expired.
+  /// The new primary deletes them only at its next check.
   public static void expiredRecordsDoNotDelayTheWayBack() {
-    LinkPair pair = failOverAfterTrim(Map.of("retention.ms", "60000"));
-    pair.runSeconds(30);
-    pair.write(pair.west, "c");
-    pair.runSeconds(35);
-
-    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b", "c");
+    LinkPair pair = failOverAfterTrim(Map.of("retention.ms", "30000"));
+    assertThat(pair.east.read(LinkOperations.REVERSE, LINK).review().risks()).hasSize(1);
+    pair.runSeconds(31);
     assertThat(pair.east.read(LinkOperations.REVERSE, LINK).review().risks()).isEmpty();
+
+    pair.write(pair.west, "c");
+
+    assertThat(pair.east.read(LinkOperations.REVERSE, LINK).review().risks()).isEmpty();
+    assertThat(pair.west.values(ORDERS)).containsExactly("a", "b", "c");
   }
 
   public static void aSizeLimitNeedsNoConsent() {
@@ -89,7 +92,9 @@ public final class LinkedUndoScenes {
 
   /// Only `east` lacks the first of two records.
   private static LinkPair failOverAfterTrim(Map<String, String> settings) {
-    var pair = new LinkPair(1).mirroring(settings);
+    var rareChecks = Map.of("log.retention.check.interval.ms", "300000");
+    var pair =
+        new LinkPair(new LinkedClusters(2, 1, rareChecks, "east", "west")).mirroring(settings);
     pair.write(pair.east, "b");
     pair.awaitEqual(ORDERS);
     pair.clusters.isolate(pair.east);
