@@ -130,7 +130,7 @@ final class Applications {
       var records = consumer.poll(Duration.ofMillis(500));
       records.forEach(it -> site.ledger.deliver(it.topic(), Ledger.Entry.of(it)));
       if (!records.isEmpty()) {
-        consumer.commitSync();
+        consumer.commitSync(records.nextOffsets());
         records.forEach(it -> site.ledger.consume(it.topic(), Ledger.Entry.of(it)));
       }
       return !records.isEmpty();
