@@ -31,11 +31,11 @@ public record Program(
     /// The partition that the copier writes to.
     public static final int OUTPUT = 3;
 
-    /// Is part of the name under which the operator restores a topic from the trash. A
-    /// `min.compaction.lag.ms` that no clock fault exceeds.
-    public static final String ENDLESS_LAG_MS = "1000000000000000";
-
+    /// Is part of the name under which the operator restores a topic from the trash.
     public static final String RESTORED = ".restored-";
+
+    /// A `min.compaction.lag.ms` that no clock fault exceeds.
+    public static final String ENDLESS_LAG_MS = "1000000000000000";
 
     public SharedTopic(String name, int partitions) {
       this(name, partitions, Options.parse(""));
