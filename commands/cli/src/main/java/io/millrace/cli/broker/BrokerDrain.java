@@ -93,7 +93,7 @@ public final class BrokerDrain extends PlannedCommand {
     if (!entries.isEmpty()) {
       console.note(
           TerminalText.oneLine(
-              "Only broker %d has records or offsets of %s in the trash, such as %s. A drain does not move them. Restore them before you remove the broker: millrace trash list"
+              "Only broker %d has records or offsets of %s in the trash, such as %s. Cordoned brokers are not counted. A drain does not move them. Restore them before you remove the broker: millrace trash list"
                   .formatted(
                       id,
                       entries.size() == 1 ? "1 entry" : entries.size() + " entries",

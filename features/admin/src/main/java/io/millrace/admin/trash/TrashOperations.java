@@ -27,7 +27,7 @@ public final class TrashOperations {
       List<Eviction> evictions,
       SortedMap<Integer, String> unavailable,
       @JsonPropertyDescription(
-              "By broker, the ids of the entries of which only it and drained brokers have some records or the group offsets. Null before release 0.8.")
+              "By broker, the ids of the entries of which only it and cordoned brokers have some records or the group offsets. Null before release 0.8.")
           @Nullable SortedMap<Integer, List<String>> onlyCopies) {
     /// The entries that would be incomplete without this broker.
     public List<TrashEntry> dependentOn(int broker) {

@@ -71,7 +71,11 @@ record GroupRestore(Survey.Found source, List<Offset> offsets, List<Risk> topicR
 
   /// Whether it may be needed again.
   boolean keepsEntry() {
-    return isPartial() || !topicRisks.isEmpty();
+    return isPartial() || needsConsent();
+  }
+
+  boolean needsConsent() {
+    return topicRisks.stream().anyMatch(Risk::consentRequired);
   }
 
   private boolean isPartial() {

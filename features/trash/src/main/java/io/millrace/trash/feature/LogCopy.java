@@ -31,6 +31,9 @@ record LogCopy(
     boolean openTransactions,
     @Nullable FolderContents contents) {
 
+  /// The brokers' times of one removal differ by less than this.
+  static final long SPREAD_MS = 60_000;
+
   int lastEpoch() {
     return extent.epochs().isEmpty() ? -1 : extent.epochs().lastKey();
   }
@@ -49,6 +52,11 @@ record LogCopy(
         && other.createdMs < createdMs
         && other.extent.start() <= extent.start()
         && extent.start() < other.extent.committed();
+  }
+
+  /// Whether this copy may undo only a later compaction than `other` does.
+  boolean followsCompactionOf(LogCopy other) {
+    return other.cause == TrashCause.COMPACTION && createdMs > other.removedMs + SPREAD_MS;
   }
 
   /// Whether it has all removed records that `other` has.

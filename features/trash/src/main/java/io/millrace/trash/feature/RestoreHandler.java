@@ -161,14 +161,16 @@ record RestoreHandler(
         found.entry(), target, ranges, settings, permitted, notes, restore.review());
   }
 
-  /// A topic with another id is included only with consent, or if no other one is left.
+  /// A topic with another id is omitted if the others can be restored without consent.
   private RestorePlan planGroup(
       OperationContext context, Survey.Found found, Restore request, boolean replaces) {
     context.require(AclOperation.READ, ResourceType.GROUP, found.entry().name());
     MetadataImage image = broker.quorum().image();
+    var byId = GroupRestore.decide(context, found, image, false);
     boolean byName =
         request.accept().contains(Risk.Kind.SKIPS_RECORDS.toString())
-            || GroupRestore.decide(context, found, image, false).offsets().isEmpty();
+            || byId.needsConsent()
+            || byId.offsets().isEmpty();
     return GroupRestore.decide(context, found, image, byName).describe(request, replaces);
   }
 

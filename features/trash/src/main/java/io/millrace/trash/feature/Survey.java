@@ -313,8 +313,11 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
 
   private static boolean isCovered(LogCopy copy, List<LogCopy> all, IntPredicate isLeaving) {
     return all.stream()
-        .anyMatch(
-            it -> it.broker() != copy.broker() && !isLeaving.test(it.broker()) && it.covers(copy));
+        .anyMatch(it ->
+            it.broker() != copy.broker()
+                && !isLeaving.test(it.broker())
+                && it.covers(copy)
+                && !it.followsCompactionOf(copy));
   }
 
   boolean isComplete() {

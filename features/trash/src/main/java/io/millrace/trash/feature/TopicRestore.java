@@ -6,7 +6,6 @@ import io.millrace.admin.text.Counts;
 import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.metadata.controller.OutdatedSettings;
 import io.millrace.metadata.link.LinkedTopic;
-import io.millrace.trash.TrashCause;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,9 +39,6 @@ record TopicRestore(
     Map<Integer, List<Long>> commits,
     boolean keepsEntry,
     Review review) {
-
-  /// The brokers' times of one removal differ by less than this.
-  private static final long SPREAD_MS = 60_000;
 
   /// @param unusable the brokers that have failed to stage their copies
   static TopicRestore decide(
@@ -129,7 +125,8 @@ record TopicRestore(
           .filter(it -> it.beginMs() < found.beginMs())
           .sorted(Comparator.comparingLong(Survey.Found::beginMs))
           .map(it ->
-              it.copies().stream().filter(copy -> copy.removedMs() > found.beginMs() - SPREAD_MS))
+              it.copies().stream()
+                  .filter(copy -> copy.removedMs() > found.beginMs() - LogCopy.SPREAD_MS))
           .forEach(it -> sources.putAll(byPartition(it)));
     }
     sources.putAll(byPartition(found.copies().stream()));
@@ -318,10 +315,10 @@ record TopicRestore(
                     .formatted(it.index(), it.end(), found.entry().name()));
     Stream<String> earlier =
         found.copies().stream()
-            .filter(it -> hasEarlierRecords(it, partitions))
+            .filter(it -> mayHaveEarlierRecords(it, partitions))
             .limit(1)
             .map(it ->
-                "Partition %d lacks earlier records that broker %d has. They stay in the trash, for another restore."
+                "Partition %d may lack earlier records that broker %d has. They stay in the trash, for another restore."
                     .formatted(it.partition().partition(), it.broker()));
     return Review.of(
         Stream.concat(later, earlier)
@@ -336,9 +333,10 @@ record TopicRestore(
         && source.end() < live.extent().end();
   }
 
-  private static boolean hasEarlierRecords(LogCopy copy, List<PartitionSource> partitions) {
-    long start = partitions.get(copy.partition().partition()).start();
-    return copy.extent().start() < Math.min(start, copy.extent().end());
+  private static boolean mayHaveEarlierRecords(LogCopy copy, List<PartitionSource> partitions) {
+    PartitionSource source = partitions.get(copy.partition().partition());
+    return copy.extent().start() < Math.min(source.start(), copy.extent().end())
+        || source.copies().stream().allMatch(it -> it.followsCompactionOf(copy));
   }
 
   /// The items of this broker that the new topic replaces.
@@ -346,16 +344,9 @@ record TopicRestore(
     List<String> items = new ArrayList<>(source.itemsOf(broker));
     source.copies().stream()
         .filter(it -> source.part() == Part.HEAD && it.broker() == broker)
-        .filter(it -> hasEarlierRecords(it, partitions) || mayHaveOtherOriginals(it))
+        .filter(it -> mayHaveEarlierRecords(it, partitions))
         .forEach(it -> items.remove(it.item()));
     return items;
-  }
-
-  /// The restored copies may have undone only a second compaction.
-  private boolean mayHaveOtherOriginals(LogCopy copy) {
-    return copy.cause() == TrashCause.COMPACTION
-        && partitions.get(copy.partition().partition()).copies().stream()
-            .allMatch(it -> it.createdMs() > copy.removedMs());
   }
 
   /// Whether the new topic takes the place of a deleted one, with all its offsets.
