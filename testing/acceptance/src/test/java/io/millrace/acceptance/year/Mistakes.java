@@ -67,12 +67,15 @@ final class Mistakes {
   private static void restoreDeleted(Site site, Runbook runbook, String topic) {
     runbook.with("orders", topic).run("trash list");
     if (runbook.maybeInterrupt("trash restore")) {
-      // The repetition is refused if the brokers have completed the first attempt.
+      // The repetition is refused if the brokers have completed the first attempt. The entry of a
+      // compacted topic stays, because the restored topic loses its superseded records.
       Wait.until(
           "the restore is complete",
           () ->
               runbook.attempt("trash restore").exitCode() == 0
-                  || entries(site, topic, "topic_deletion").isEmpty());
+                  || (topic.equals(Applications.STOCK)
+                      ? runbook.attempt("topic describe").exitCode() == 0
+                      : entries(site, topic, "topic_deletion").isEmpty()));
     } else {
       runbook.run("trash restore");
     }
