@@ -66,13 +66,10 @@ final class SnappyInput extends InputStream {
   /// version.
   ///
   /// @return false if there is none at the position
-  static boolean skipFrameHeader(ByteBuffer in) throws IOException {
+  static boolean skipFrameHeader(ByteBuffer in) {
     int at = in.position();
     if (in.remaining() < FRAME_HEADER_BYTES || in.getLong(at) != FRAME_MAGIC) {
       return false;
-    }
-    if (in.getInt(at + Long.BYTES) < 1) {
-      throw new IOException("a snappy frame has an invalid version");
     }
     in.position(at + FRAME_HEADER_BYTES);
     return true;
@@ -110,7 +107,12 @@ final class SnappyInput extends InputStream {
         throw new IOException("a snappy frame is truncated");
       }
       // Streams may have been put together, each with its header.
+      int at = in.position();
       if (skipFrameHeader(in)) {
+        // snappy-java checks the version in every header but the first.
+        if (in.getInt(at + Long.BYTES) < 1) {
+          throw new IOException("a snappy frame has an invalid version");
+        }
         continue;
       }
       int size = in.getInt();

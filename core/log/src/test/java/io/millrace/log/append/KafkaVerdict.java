@@ -51,7 +51,7 @@ final class KafkaVerdict {
   enum Difference {
     /// "a batch whose records cannot be decoded"
     UNDECODABLE,
-    /// "an incomplete snappy or zstd frame after the last record"
+    /// "an incomplete or invalid snappy or zstd frame after the last record"
     INCOMPLETE_FRAME,
     /// "offset deltas"
     OFFSET_DELTAS,
@@ -136,8 +136,12 @@ final class KafkaVerdict {
       } else if (batch.compressionType() == CompressionType.SNAPPY
           && SnappyCodec.hasMagicHeaderPrefix(compressed)) {
         while (rest.hasRemaining()) {
-          int size = rest.getInt();
-          rest.position(rest.position() + (size == SnappyCodec.MAGIC_HEADER_HEAD ? 12 : size));
+          int at = rest.position();
+          int size =
+              SnappyCodec.hasMagicHeaderPrefix(Arrays.copyOfRange(compressed, at, at + 8))
+                  ? SnappyCodec.headerSize()
+                  : Integer.BYTES + rest.getInt();
+          rest.position(at + size);
         }
       }
       return false;

@@ -1,7 +1,9 @@
 package io.millrace.log.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,6 +11,7 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.xerial.snappy.Snappy;
+import org.xerial.snappy.SnappyInputStream;
 import org.xerial.snappy.SnappyOutputStream;
 
 /// snappy-java is the measure.
@@ -35,6 +38,17 @@ class SnappyInputTest {
     System.arraycopy(one, 0, both, one.length, one.length);
 
     assertThat(read(both)).containsExactly(1, 2, 3, 1, 2, 3);
+  }
+
+  @Test
+  void checksTheVersionOfEveryFrameButTheFirst() throws IOException {
+    byte[] one = framed(new byte[] {1, 2, 3});
+    ByteBuffer.wrap(one).putInt(Long.BYTES, 0);
+    byte[] both = ByteBuffer.allocate(2 * one.length).put(one).put(one).array();
+
+    assertThat(read(one)).isEqualTo(readWithSnappyJava(one)).containsExactly(1, 2, 3);
+    assertThatIOException().isThrownBy(() -> readWithSnappyJava(both));
+    assertThatIOException().isThrownBy(() -> read(both));
   }
 
   /// Go's encoder refers further back than 64 KiB.
@@ -92,6 +106,12 @@ class SnappyInputTest {
       return length < 0 || length > 1 << 20 ? REFUSED : Snappy.uncompress(block);
     } catch (IOException e) {
       return REFUSED;
+    }
+  }
+
+  private static byte[] readWithSnappyJava(byte[] compressed) throws IOException {
+    try (var in = new SnappyInputStream(new ByteArrayInputStream(compressed))) {
+      return in.readAllBytes();
     }
   }
 
