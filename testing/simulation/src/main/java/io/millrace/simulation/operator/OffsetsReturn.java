@@ -31,7 +31,10 @@ public record OffsetsReturn(ClusterAccess site) {
             null,
             List.of(),
             List.of(Risk.Kind.LOSES_OFFSETS.toString()));
-    List<Risk.Range> offsets = site.read(TrashOperations.RESTORE, request).partitions();
+    TrashOperations.RestorePlan plan = site.read(TrashOperations.RESTORE, request);
+    boolean topicsAreNew =
+        plan.review().requiredConsent().contains(Risk.Kind.SKIPS_RECORDS.toString());
+    List<Risk.Range> offsets = topicsAreNew ? List.of() : plan.partitions();
     if (!offsets.isEmpty()) {
       site.apply(TrashOperations.RESTORE, "undo-" + site.nanos.getAsLong(), request);
     }
