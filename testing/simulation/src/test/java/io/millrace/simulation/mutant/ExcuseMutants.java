@@ -208,6 +208,11 @@ final class ExcuseMutants {
                 in("tiering.read.Chain", "describeUnreadable").isEmpty())
             .caught(2, Set.of("Progress")),
         Mutant.of(
+                PREFIX + "a trim, a switch deletes the records that a failover has kept",
+                regression("trim-before-a-failover"),
+                in("linking.sync.EarlierRecords", "check").takes("controlsRemote", false))
+            .caught(5_000_678, Set.of("SwitchesKeepEarlierRecords")),
+        Mutant.of(
                 PREFIX
                     + "the absence of a last copy, it leaves the ISR before Kafka's session ends",
                 "nodes=5 seconds=4 workloads=none faults=last-copy",
