@@ -65,7 +65,7 @@ final class TrashRestore extends TrashCommand {
             management.read(
                 TrashOperations.RESTORE,
                 new TrashOperations.Restore(
-                    name, group ? TrashEntry.GROUP : null, as, settings, List.of())));
+                    name, group ? TrashEntry.GROUP : null, as, settings, accept.names())));
     TrashEntry entry = plan.entry();
     if (!plan.review().refusals().isEmpty()) {
       accept.require(plan.review());

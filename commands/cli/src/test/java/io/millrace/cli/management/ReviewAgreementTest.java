@@ -216,6 +216,22 @@ class ReviewAgreementTest {
   }
 
   @Test
+  void thePlanOfARestoreHasTheOffsetsThatItsConsentAdds() throws Exception {
+    String group = prepare(null);
+    String recreated = prepare(null);
+    node.commit(group, recreated, 0, 4);
+    succeeds("group delete " + group);
+    succeeds("topic delete " + recreated);
+    node.createTopic(recreated, 1);
+
+    CommandRun plan =
+        node.run("millrace trash restore " + group + " --group --accept skips-records");
+
+    assertThat(plan.out()).contains(group + "-0", recreated + "-0");
+    assertThat(plan.err()).contains(recreated + " was deleted");
+  }
+
+  @Test
   void httpAppliesTheOtherActions() throws Exception {
     String name = prepare(null);
     var partition = new TopicPartition(name, 0);
