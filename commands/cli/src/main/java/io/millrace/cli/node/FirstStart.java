@@ -121,7 +121,8 @@ public final class FirstStart {
       record(config);
       throw notNew(config, peer + " has it registered");
     }
-    if (!Files.isWritable(stateDir()) && !stateDir().toFile().mkdirs()) {
+    // Another node may create the directory at the same time.
+    if (!stateDir().toFile().mkdirs() && !Files.isWritable(stateDir())) {
       throw CommandFailure.failed(
           "the node cannot record its first start in " + stateDir(),
           "create "
