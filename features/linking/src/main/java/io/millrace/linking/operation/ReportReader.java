@@ -102,7 +102,7 @@ public record ReportReader(LinkHost host) {
             List.of(
                 "The loss is unknown: the former primary returned with fewer records than it had before the failover in "
                     + Preflight.abbreviate(shortened)
-                    + "."));
+                    + ". If it has deleted a topic, restore that from its trash under another name before the entry expires."));
   }
 
   private LinkReport stored(String name, List<String> reasons) {
