@@ -62,6 +62,7 @@ public enum TableRegistry {
   ADOPTIONS("0.4", WITH_TOPIC, "linking.owner.GroupOwners"),
   PROMOTIONS("0.4", WITH_TOPIC, "linking.state.Promotions"),
   FORMERLY_COMPACTED("0.4", WITH_TOPIC, "linking.state.FormerlyCompacted"),
+  UNDONE_COMPACTIONS("0.8", WITH_TOPIC, "linking.sync.UndoneCompactions"),
 
   LEDGER("0.4", WITH_LINK, "linking.ledger.Ledger"),
   HISTORY("0.4", WITH_LINK, "linking.ledger.Ledger"),

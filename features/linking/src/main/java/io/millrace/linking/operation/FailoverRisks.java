@@ -80,7 +80,7 @@ record FailoverRisks(
                 Risk.Kind.LOSES_RECORDS,
                 "Records that have not been mirrored will be missing here."
                     + (assessment.sourceReachable()
-                        ? " The source is reachable: promote or reverse loses nothing."
+                        ? " The source is reachable: promote or reverse copies all records first."
                         : ""))
             .withRanges(unmirrored()));
     if (assessment.lag() == null) {

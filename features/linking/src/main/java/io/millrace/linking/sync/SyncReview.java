@@ -32,6 +32,7 @@ public record SyncReview(LinkHost host, Link link) {
             List.of(
                 new TopicVisibility(host, link).check(),
                 orUnknown("topics", new EarlierRecords(host, link, source).check()),
+                completedFuture(undoneCompactions().stream().map(Risk::requiringConsent).toList()),
                 orUnknown("groups", new GroupRisks(host, link).beforeSwitch(groups)),
                 new GroupRisks(host, link).shareGroups(true),
                 orUnknown("groups", groups.missing()),
@@ -53,6 +54,7 @@ public record SyncReview(LinkHost host, Link link) {
                 groups.beforeFailover(),
                 groups.shareGroups(false),
                 completedFuture(new SourceChecks(host, link).findings()),
+                completedFuture(undoneCompactions()),
                 completedFuture(new SourceUsers(host, link).recordedRisks()),
                 completedFuture(deadLetters()),
                 completedFuture(deadLetterAuthors()))));
@@ -62,6 +64,10 @@ public record SyncReview(LinkHost host, Link link) {
     return link.isMesh()
         ? MeshWorkers.collect(host, link, true).thenCombine(risks, MeshWorkers::beforeSwitch)
         : risks;
+  }
+
+  private List<Risk> undoneCompactions() {
+    return new UndoneCompactions(host.image()).risks(link);
   }
 
   private List<Risk> deadLetters() {

@@ -144,16 +144,23 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
     changed.entrySet().removeAll(current.entrySet());
     List<String> deleted =
         current.keySet().stream().filter(key -> follows(key) && !wanted.containsKey(key)).toList();
-    if (changed.isEmpty() && deleted.isEmpty()) {
-      return completedFuture(null);
+    List<LinkUpdate> updates = new ArrayList<>();
+    if (follows(TopicConfig.CLEANUP_POLICY_CONFIG)) {
+      new UndoneCompactions(host.image())
+          .compare(topic, compacts(current), compacts(wanted))
+          .ifPresent(updates::add);
     }
-    LinkUpdate update = LinkUpdate.of(new SettingsChange(topic, changed, deleted));
-    if (compacts(current)
-        && !compacts(wanted)
-        && host.image().topics().getTopic(topic) instanceof TopicImage local) {
-      update = LinkUpdate.merge(List.of(FormerlyCompacted.add(host.image(), local), update));
+    if (!changed.isEmpty() || !deleted.isEmpty()) {
+      if (compacts(current)
+          && !compacts(wanted)
+          && host.image().topics().getTopic(topic) instanceof TopicImage local) {
+        updates.add(FormerlyCompacted.add(host.image(), local));
+      }
+      updates.add(LinkUpdate.of(new SettingsChange(topic, changed, deleted)));
     }
-    return host.update(link, List.of(update));
+    return updates.isEmpty()
+        ? completedFuture(null)
+        : host.update(link, List.of(LinkUpdate.merge(updates)));
   }
 
   private boolean compacts(Map<String, String> overrides) {

@@ -111,6 +111,7 @@ final class KeptOrReported {
             .toList();
     if ((stopped || !removals.isEmpty())
         && end.views().stream().anyMatch(view -> view.keeps(item) || view.hasUnstable(item))) {
+      SwitchesKeepEarlierRecords.checkMirrored(end.operator, item, removals);
       return Fate.MIRRORED;
     }
     for (Removal removal : removals) {

@@ -12,7 +12,8 @@ import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /// A planned switch does not raise the log start of a topic without retention, unless its plan
-/// names that loss. A mirror begins later than its source if a failover has undone a trim.
+/// names that loss. A mirror begins later than its source if a failover has undone a trim. The same
+/// holds for the records of a compaction that a failover has undone.
 final class SwitchesKeepEarlierRecords {
   private static final Set<String> RETENTION = Set.of("retention.ms", "retention.bytes");
 
@@ -38,6 +39,28 @@ final class SwitchesKeepEarlierRecords {
             "the switch to %s has raised the start of %s from %s to %s"
                 .formatted(cluster, log.id(), former.offset, offset));
       }
+    }
+  }
+
+  /// For a record that a primary lacks because of these removals, while another cluster has it.
+  static void checkMirrored(OperatorHistory operator, Write.Item item, List<Removal> removals) {
+    String cluster = item.write().cluster;
+    if (removals.size() == 1
+        && removals.getFirst().cause() instanceof Removal.Compaction
+        && removals.getFirst().command() instanceof Attempt command
+        && command.isAt(cluster)
+        && command.settingKey().equals("cleanup.policy")
+        && operator.isPrimary(cluster)
+        && operator.any(it ->
+            it.isFailover()
+                && 0 < it.safeBeforeNanos
+                && it.safeBeforeNanos < command.sentNanos
+                && command.acceptedNanos < it.sentNanos
+                && isPromisedSafe(operator, cluster, it.sentNanos))) {
+      throw new InvariantBroken(
+              SwitchesKeepEarlierRecords.class,
+              "the switch to %s has lost %s, which the failover had kept".formatted(cluster, item))
+          .at(item.partition());
     }
   }
 

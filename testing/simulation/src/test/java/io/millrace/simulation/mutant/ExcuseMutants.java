@@ -213,6 +213,11 @@ final class ExcuseMutants {
                 in("linking.sync.EarlierRecords", "check").takes("controlsRemote", false))
             .caught(5_000_678, Set.of("SwitchesKeepEarlierRecords")),
         Mutant.of(
+                PREFIX + "a compaction, a switch hides the records that a failover has kept",
+                regression("compaction-before-a-failover"),
+                in("linking.sync.UndoneCompactions", "compare").takes("isFormerPrimary", false))
+            .caught(5_000_328, Set.of("SwitchesKeepEarlierRecords")),
+        Mutant.of(
                 PREFIX
                     + "the absence of a last copy, it leaves the ISR before Kafka's session ends",
                 "nodes=5 seconds=4 workloads=none faults=last-copy",

@@ -32,11 +32,7 @@ public final class LinkedUndoScenes {
   public static void aReplacedMirrorKeepsTheRecordsThatAFailoverHasKept() {
     LinkPair pair = failOverAfterTrim(Map.of());
 
-    new SiteAdmin(pair.clusters, pair.east).deleteTopic("orders");
-    pair.east.apply(LinkOperations.DELETE, LINK);
-    pair.runSeconds(5);
-    pair.east.apply(LinkOperations.CREATE, LinkSpec.of(LINK.name(), "west", List.of()));
-    pair.runSeconds(5);
+    replaceMirror(pair);
     pair.reverseTo(pair.east);
 
     assertThat(pair.east.values(ORDERS)).containsExactly("a", "b");
@@ -61,6 +57,49 @@ public final class LinkedUndoScenes {
     assertThat(pair.east.read(LinkOperations.REVERSE, LINK).review().risks())
         .extracting(Risk::kind, Risk::consentRequired)
         .containsExactly(tuple(Risk.Kind.LOSES_RECORDS, false));
+  }
+
+  public static void theWayBackNeedsConsentAfterAnUndoneCompaction() {
+    LinkPair pair = failOverAfterCompaction();
+
+    assertThat(pair.east.read(LinkOperations.FAILOVER, LINK).review().risks())
+        .anyMatch(it -> it.detail().contains("compacted orders") && !it.consentRequired());
+    LinkPair.applyWithConsent(pair.east, LinkOperations.REVERSE, LINK, "loses-records");
+    pair.await(pair.east, LinkState.PRIMARY);
+
+    pair.reverseTo(pair.west);
+    pair.runSeconds(10);
+    assertThat(pair.east.read(LinkOperations.REVERSE, LINK).review().risks()).isEmpty();
+  }
+
+  public static void aReplacedMirrorNeedsNoConsentAfterAnUndoneCompaction() {
+    LinkPair pair = failOverAfterCompaction();
+    pair.east.apply(LinkOperations.DELETE, LINK);
+    pair.east.apply(LinkOperations.CREATE, LinkSpec.of(LINK.name(), "west", List.of()));
+    pair.runSeconds(10);
+    assertThat(pair.east.read(LinkOperations.REVERSE, LINK).review().risks()).hasSize(1);
+
+    replaceMirror(pair);
+
+    pair.reverseTo(pair.east);
+  }
+
+  public static void aPolicyThatChangesAtTheSourceNeedsNoConsent() {
+    for (String first : List.of("compact", "delete")) {
+      var pair = new LinkPair(1).mirroring(Map.of("cleanup.policy", first));
+      pair.reverseTo(pair.west);
+      for (String policy : List.of("compact", "delete")) {
+        pair.runSeconds(10);
+        new SiteAdmin(pair.clusters, pair.west)
+            .set("orders", "cleanup.policy", policy)
+            .maybeThrow();
+      }
+      pair.runSeconds(10);
+
+      assertThat(new SiteAdmin(pair.clusters, pair.east).settings("orders"))
+          .doesNotContainEntry("cleanup.policy", "compact");
+      assertThat(pair.east.read(LinkOperations.REVERSE, LINK).review().risks()).isEmpty();
+    }
   }
 
   public static void aTopicThatTheFormerPrimaryHasDeletedIsMirroredThere() {
@@ -88,6 +127,25 @@ public final class LinkedUndoScenes {
 
     assertThatThrownBy(() -> pair.east.apply(TrashOperations.RESTORE, restore))
         .hasMessageContainingAll("reset it there", "--accept skips-records");
+  }
+
+  private static void replaceMirror(LinkPair pair) {
+    new SiteAdmin(pair.clusters, pair.east).deleteTopic("orders");
+    pair.east.apply(LinkOperations.DELETE, LINK);
+    pair.runSeconds(5);
+    pair.east.apply(LinkOperations.CREATE, LinkSpec.of(LINK.name(), "west", List.of()));
+    pair.runSeconds(5);
+  }
+
+  private static LinkPair failOverAfterCompaction() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    pair.clusters.isolate(pair.east);
+    new SiteAdmin(pair.clusters, pair.east).set("orders", "cleanup.policy", "compact").maybeThrow();
+    pair.failOver();
+    pair.heal();
+    pair.await(pair.west, LinkState.PRIMARY);
+    pair.runSeconds(10);
+    return pair;
   }
 
   /// Only `east` lacks the first of two records.
