@@ -26,4 +26,6 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: mvn -B -ntp verify -Plint
+      # The runner's Maven may be older than the build requires.
+      - run: mvn -B -ntp -N wrapper:wrapper -Dmaven=3.10.3
+      - run: ./mvnw -B -ntp verify -Plint

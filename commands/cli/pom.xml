@@ -289,7 +289,6 @@
       </activation>
       <build>
         <plugins>
-          <!-- It uses the toolchain's JDK, also if Maven runs on an older JDK. -->
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
