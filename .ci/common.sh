@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Sourced by .ci/check and .ci/run. Installs what the tests need, on a Debian-like machine where
-# nothing was installed by hand, and defines how a part of .ci/tests.tsv runs.
+# Sourced by .ci/check and .ci/run. Installs what the tests need, on a Debian-like machine with
+# JDK 25 and Maven, and defines how a part of .ci/tests.tsv runs.
 exec </dev/null
 export CI=true DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8
 
@@ -35,14 +35,10 @@ install_missing() {
 }
 
 need git git --version
-need maven mvn --version
 need shellcheck shellcheck --version
-need nodejs node --version
-# The nodejs of some distributors brings npm along, and Debian's npm conflicts with it.
-if ! node --version >/dev/null 2>&1 || ! npm --version >/dev/null 2>&1; then packages+=(npm); fi
 install_missing
 
-# ---- a JDK 25: Maven itself runs on it, or the format checks would be left out
+# ---- a JDK 25, and Maven on it. Debian's Maven is too old; the build checks the version
 
 is_jdk_25() { [ -x "$1/bin/javac" ] && grep -q '^JAVA_VERSION="25' "$1/release" 2>/dev/null; }
 jdk=''
@@ -54,6 +50,7 @@ if [ -z "$jdk" ]; then
   exit 1
 fi
 export JAVA_HOME=$jdk PATH=$jdk/bin:$PATH
+command -v mvn >/dev/null || { echo "no mvn on the PATH; install Maven 3.10 or newer" >&2; exit 1; }
 
 export MAVEN_OPTS="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${MAVEN_OPTS-}"
 
@@ -67,6 +64,11 @@ need_conda() { # need_conda FOLDER PROGRAM PACKAGE...: for programs that Debian 
   say "installing ${*:3} with micromamba"
   micromamba create -q -y -p "$tools/$1" -c conda-forge "${@:3}"
 }
+
+if ! node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null; then
+  need_conda node node nodejs=26
+  PATH=$tools/node/bin:$PATH
+fi
 
 has_tests() { # has_tests PARTS REGEX
   grep -qE "^(${1//,/|})[[:space:]].*$2" .ci/tests.tsv
