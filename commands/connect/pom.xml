@@ -20,7 +20,7 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>io.debezium</groupId><artifactId>debezium-api</artifactId><version>3.7.1.Final</version><scope>provided</scope>
+      <groupId>io.debezium</groupId><artifactId>debezium-api</artifactId><version>3.8.0.Final</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
   </dependencies>

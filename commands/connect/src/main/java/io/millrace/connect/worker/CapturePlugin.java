@@ -28,12 +28,15 @@ final class CapturePlugin {
 
   private CapturePlugin() {}
 
-  /// @return false if `source` is not one of the two connectors, in this version of Debezium
-  static boolean install(Path source, String version, Path target, SecretStore connection)
+  /// @return false if `source` is not one of the two connectors, in one of these versions of
+  ///   Debezium
+  static boolean install(Path source, List<String> versions, Path target, SecretStore connection)
       throws IOException {
     List<String> connectors =
         CONNECTORS.entrySet().stream()
-            .filter(entry -> Files.exists(source.resolve(entry.getKey() + version + ".jar")))
+            .filter(entry ->
+                versions.stream()
+                    .anyMatch(it -> Files.exists(source.resolve(entry.getKey() + it + ".jar"))))
             .map(entry -> CaptureKeys.PACKAGE + "." + entry.getValue())
             .toList();
     if (connectors.isEmpty()) {

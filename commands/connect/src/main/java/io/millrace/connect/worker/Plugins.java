@@ -20,7 +20,11 @@ import org.apache.kafka.common.utils.Utils;
 /// @param classPath the jars of downloaded REST extensions. In an isolated class loader, they would
 ///   have their own copy of JAX-RS, and JAAS would not find their login modules
 public record Plugins(Path path, boolean haveManifests, List<Path> classPath) {
-  private static final String DEBEZIUM_VERSION = "3.7.1.Final";
+  private static final String DEBEZIUM_VERSION = "3.8.0.Final";
+
+  /// Users may pass their own copy of the version that earlier releases ran.
+  private static final List<String> CAPTURE_VERSIONS = List.of("3.7.1.Final", DEBEZIUM_VERSION);
+
   private static final Map<String, String> ALIASES =
       Map.of(
           "postgresql", "io.debezium:debezium-connector-postgres:" + DEBEZIUM_VERSION,
@@ -65,7 +69,7 @@ public record Plugins(Path path, boolean haveManifests, List<Path> classPath) {
         classPath.addAll(new Jars(target).files());
       } else if (!CapturePlugin.install(
           target,
-          DEBEZIUM_VERSION,
+          CAPTURE_VERSIONS,
           path.resolve(CapturePlugin.DIRECTORY_PREFIX + i),
           directory.kafkaProperties())) {
         Files.createSymbolicLink(path.resolve(i + "-" + target.getFileName()), target);

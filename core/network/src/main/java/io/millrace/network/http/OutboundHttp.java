@@ -72,7 +72,7 @@ public final class OutboundHttp {
                     .setDefaultConnectionConfig(timeouts)
                     .setDnsResolver(names)
                     .setTlsSocketStrategy(
-                        encryption(tls == null ? SSLContexts.createSystemDefault() : tls))
+                        encryption(tls == null ? SSLContexts.createDefault() : tls))
                     .build())
             .setDefaultRequestConfig(
                 RequestConfig.custom()

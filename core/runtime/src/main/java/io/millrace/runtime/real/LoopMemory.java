@@ -108,6 +108,7 @@ final class LoopMemory {
 
   /// Memory for a response that is too large for the direct memory; null if it is not, or the
   /// [OverflowMemory] is exhausted.
+  @SuppressWarnings("MustBeClosedChecker") // The block's release closes its arena.
   @Nullable Block takeOverflow(int bytes) {
     return overflow.isFor(bytes) && overflow.reserve(bytes)
         ? new Block(bytes, Arena.ofShared())

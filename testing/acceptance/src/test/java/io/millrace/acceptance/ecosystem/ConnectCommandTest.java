@@ -42,7 +42,7 @@ class ConnectCommandTest {
                 "--dir=" + HOME,
                 "--listener=127.0.0.1:0",
                 "--set=plugin.discovery=service_load",
-                "--plugin=org.apache.kafka:connect-file:4.3.1")
+                "--plugin=org.apache.kafka:connect-file:4.4.0")
             .start();
     String log =
         Await.until(
