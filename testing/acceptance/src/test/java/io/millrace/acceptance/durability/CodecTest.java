@@ -59,7 +59,7 @@ class CodecTest {
           "the start names both",
           () ->
               node.output().contains("zstd cannot be used")
-                  && node.output().contains("snappy cannot be used"));
+                  && node.output().contains("Failed to load the native library of snappy-java"));
       Clients clients = node.clients();
       String plain = clients.topic("plain", 1);
 
@@ -71,6 +71,11 @@ class CodecTest {
         }
       }
       assertThat(clients.readAll(plain)).hasSize(12);
+
+      // snappy-java falls back to its Java implementation.
+      String converted = clients.topic("to-snappy", 1, Map.of("compression.type", "snappy"));
+      send(clients, converted, "gzip");
+      assertThat(clients.readAll(converted)).hasSize(1);
       node.stop();
     }
   }
