@@ -82,9 +82,14 @@ final class Site implements AutoCloseable {
 
   /// Kafka's clients with the applications' credentials.
   Clients applicationClients() {
+    return applicationClients(
+        sharedName == null ? primary.bootstrap(shape.passwords()) : sharedName.address());
+  }
+
+  Clients applicationClients(String bootstrap) {
     Cluster issuer = sharedName == null ? primary : clusters.getFirst();
     return Cluster.clients(
-        sharedName == null ? primary.bootstrap(shape.passwords()) : sharedName.address(),
+        bootstrap,
         shape.passwords()
             ? issuer.passwordSettings(Applications.USER, password)
             : issuer.certificateSettings(issuer.certificate(Applications.USER)));

@@ -73,9 +73,10 @@ final class UncleanElection {
     return cluster.administrator().describe(TOPIC).partitions().getFirst();
   }
 
+  /// Avoids the shared name, which can lead to a suspended broker until `max.block.ms` has passed.
   private static void write(Site site) {
-    try (var writer =
-        new Writer(site.applicationClients(), site.ledger, List.of(TOPIC), "none", false)) {
+    var clients = site.applicationClients(site.primary.bootstrap(site.shape.passwords()));
+    try (var writer = new Writer(clients, site.ledger, List.of(TOPIC), "none", false)) {
       writer.round();
     }
   }
