@@ -29,6 +29,7 @@
     <old.clients.3>3.9.1</old.clients.3>
     <old.clients.dir>${project.build.directory}/clients</old.clients.dir>
     <acceptance.skip>true</acceptance.skip>
+    <kafka.before.skip>${acceptance.skip}</kafka.before.skip>
     <kafkajs.skip>${acceptance.skip}</kafkajs.skip>
   </properties>
 
@@ -95,7 +96,7 @@
             <phase>process-test-resources</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
-              <skip>${acceptance.skip}</skip>
+              <skip>${kafka.before.skip}</skip>
               <outputDirectory>${old.clients.dir}/kafka-4.3</outputDirectory>
               <artifactItems>
                 <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.before}</version></artifactItem>
@@ -486,6 +487,8 @@
       <properties>
         <acceptance.first>year</acceptance.first>
         <acceptance.jdk.only>false</acceptance.jdk.only>
+        <!-- For the build of the latest release. -->
+        <kafka.before.skip>false</kafka.before.skip>
       </properties>
     </profile>
   </profiles>
