@@ -7,6 +7,7 @@ import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +34,11 @@ public final class ReleaseBuild {
     if (!Files.exists(classes)) {
       Path work = Suite.scratchDirectory("release");
       Files.createDirectories(classes.getParent());
-      Files.move(compile(release, libraries, work), classes);
+      try {
+        Files.move(compile(release, libraries, work), classes);
+      } catch (FileAlreadyExistsException _) {
+        // Another test JVM has compiled it meanwhile.
+      }
       Suite.delete(work);
     }
     return classes + File.pathSeparator + libraries;
