@@ -20,10 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// A machine with one node: a loopback address, a configuration folder, and disks in the site's
 /// mount namespace. The output of all its processes is in `node.log`.
 final class Host {
-  /// The nodes have little to do, and would spend half of their time in the interpreter.
+  /// The nodes have little to do, and would spend half of their time in the interpreter. A quarter
+  /// of a start would go into encrypting the key stores that Kafka's PEM reader keeps in memory.
   private static final String JVM_OPTIONS =
       " -Xmx256m -XX:Tier3InvocationThreshold=100 -XX:Tier3MinInvocationThreshold=50"
-          + " -XX:Tier3CompileThreshold=1000 -XX:Tier0InvokeNotifyFreqLog=5";
+          + " -XX:Tier3CompileThreshold=1000 -XX:Tier0InvokeNotifyFreqLog=5"
+          + " -Dkeystore.pkcs12.keyPbeIterationCount=1";
 
   final int id;
   final String address;
