@@ -82,7 +82,8 @@ enum Sequence {
       300-800 links/failover at=west link=east-west
       6000-7000 links/reverse link=east-west
       """),
-  /// The same with a compaction. Writes are refused, because a diverged tail causes a new copy.
+  /// The same with a compaction, which may be turned off again. Writes are refused, because a
+  /// diverged tail causes a new copy.
   COMPACTION_BEFORE_A_FAILOVER(
       0.5,
       "pair",
@@ -90,7 +91,8 @@ enum Sequence {
       0-0 incremental-alter-configs topic=events set=max.message.bytes=0
       300-600 wan-cut for=4
       600-900 incremental-alter-configs topic=events set=cleanup.policy=compact
-      2000-2500 links/failover at=west link=east-west
+      1500-1800 incremental-alter-configs topic=events set=cleanup.policy=delete|max.message.bytes=0
+      500-700 links/failover at=west link=east-west
       6000-7000 links/reverse link=east-west
       """),
   /// A new replica does not fit.
