@@ -23,7 +23,7 @@ public final class Arrivals {
   /// Per round. A lookup can cost its leader a read from the disk or the remote store.
   static final int MAX_LOOKUPS = 200;
 
-  /// One record takes up to nine. A later update continues with the rest.
+  /// One record usually takes up to nine. A later update continues with the rest.
   private static final int MAX_ROUNDS = 27;
 
   /// The leaders' time indexes.

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// A partition's end offset at several times, which bounds when each record arrived. A point is
@@ -13,16 +14,31 @@ final class OffsetHistory {
   private static final long RESOLUTION_MS = 500;
   private static final double PRECISION = 0.06;
 
+  /// The lookup of this time returns the log's first record.
+  private static final long EARLIEST_MS = 0;
+
   /// The records below `offset` arrived before `timeMs`, and no others.
   private record Point(long timeMs, long offset, boolean sampled) {}
 
   /// Ascending in time and offset.
   private final List<Point> points = new ArrayList<>(2);
 
+  /// Compaction has removed the records below this offset. They count as this one.
+  private long firstRecord;
+
+  /// The offset of the first point when [#firstRecord] was looked up.
+  private long checkedBelow = -1;
+
   /// Adds a sample, and thins out the points that do not bound an unread record.
   void sample(long end, long nowMs, NavigableSet<Long> unread) {
     if (!points.isEmpty() && (end < points.getLast().offset || nowMs < points.getLast().timeMs)) {
       points.clear(); // The log was replaced, or the clock was set back.
+      firstRecord = 0;
+      checkedBelow = -1;
+    }
+    if (!unread.isEmpty() && unread.first() < firstRecord) {
+      unread = new TreeSet<>(unread.tailSet(firstRecord));
+      unread.add(firstRecord);
     }
     points.add(new Point(nowMs, end, true));
     points.subList(0, Math.max(0, firstAbove(unread.isEmpty() ? end : unread.first()) - 1)).clear();
@@ -39,15 +55,21 @@ final class OffsetHistory {
 
   /// The time to look up next for an unread record; null if its age is known well enough.
   @Nullable Long nextLookupMs(long offset, long toleranceMs) {
-    int index = firstAbove(offset);
+    int index = firstAbove(Math.max(offset, firstRecord));
     long minAgeMs = ageMs(index);
     long maxAgeMs = ageMs(index - 1);
     boolean sampled = index > 0 && points.get(index - 1).sampled && points.get(index).sampled;
     double allowedMs = sampled ? Math.max(toleranceMs, minAgeMs / 2.0) : minAgeMs * PRECISION;
-    return maxAgeMs - minAgeMs <= Math.max(RESOLUTION_MS, allowedMs)
-        ? null
-        : points.getLast().timeMs
-            - (long) Math.sqrt(Math.max(RESOLUTION_MS / 2.0, minAgeMs) * maxAgeMs);
+    if (maxAgeMs - minAgeMs > Math.max(RESOLUTION_MS, allowedMs)) {
+      return points.getLast().timeMs
+          - (long) Math.sqrt(Math.max(RESOLUTION_MS / 2.0, minAgeMs) * maxAgeMs);
+    }
+    return mayPrecedeAllRecords(index) ? EARLIEST_MS : null;
+  }
+
+  /// No lookup returns an offset before the first record, so such an offset seems to be very old.
+  private boolean mayPrecedeAllRecords(int index) {
+    return index == 0 && !points.getFirst().sampled && points.getFirst().offset != checkedBelow;
   }
 
   /// Producers choose timestamps, so the result is clamped to the points around it.
@@ -56,6 +78,11 @@ final class OffsetHistory {
   void onLookup(long timeMs, long first) {
     if (points.isEmpty() || points.getLast().timeMs < timeMs) {
       return; // The history was reset during the lookup.
+    }
+    if (timeMs == EARLIEST_MS) {
+      checkedBelow = points.getFirst().offset;
+      firstRecord = Math.min(first, points.getLast().offset - 1);
+      return;
     }
     int index = 0;
     while (points.get(index).timeMs < timeMs) {
@@ -67,9 +94,11 @@ final class OffsetHistory {
   }
 
   /// Assumes an even rate between two points. Null while they are too far apart.
-  @Nullable Long arrivalMs(long offset, long toleranceMs) {
+  @Nullable Long arrivalMs(long unread, long toleranceMs) {
+    long offset = Math.max(unread, firstRecord);
     int index = firstAbove(offset);
     if (index == points.size()
+        || mayPrecedeAllRecords(index)
         || ageMs(index - 1) - ageMs(index) > Math.max(toleranceMs, ageMs(index) / 2)) {
       return null;
     }

@@ -32,6 +32,9 @@ class ArrivalsTest {
   private boolean responds = true;
   private long end;
 
+  /// Null if the log begins with a record.
+  private @Nullable Long logStart;
+
   @Test
   void theFirstUpdateFindsTheAgeForEachGroup() {
     writeEachMinute(NOW - 7 * DAY, NOW);
@@ -54,6 +57,30 @@ class ArrivalsTest {
 
     assertThat(age).isCloseTo(DAY, within(DAY * 6 / 100));
     assertThat(ageAt(NOW + MINUTE, 0)).isEqualTo(age + MINUTE);
+    assertThat(requests).isEmpty();
+  }
+
+  @Test
+  void aCompactedRecordIsAsOldAsTheOldestThatIsLeft() {
+    writeEachMinute(NOW - DAY, NOW);
+    log.headMap(NOW - 100 * MINUTE).clear();
+    logStart = 0L;
+
+    long age = ageAt(NOW, 3);
+    requests.clear();
+
+    assertThat(age).isCloseTo(100 * MINUTE, within(6 * MINUTE));
+    assertThat(ageAt(NOW + MINUTE, 3)).isEqualTo(age + MINUTE);
+    assertThat(requests).isEmpty();
+  }
+
+  @Test
+  void theAgeOfAVeryOldRecordIsLookedUpOnce() {
+    writeEachMinute(NOW - 50 * DAY, NOW - 50 * DAY + 10 * MINUTE);
+    assertThat(ageAt(NOW, 3)).isGreaterThan(42 * DAY);
+    requests.clear();
+
+    assertThat(ageAt(NOW + MINUTE, 3)).isGreaterThan(42 * DAY);
     assertThat(requests).isEmpty();
   }
 
@@ -158,8 +185,8 @@ class ArrivalsTest {
 
   private Map<Arrivals.Waiting, Long> update(long nowMs, List<GroupSnapshot> groups) {
     Map<TopicPartition, LogRange> ranges = new HashMap<>();
-    GroupSnapshot.partitions(groups)
-        .forEach(it -> ranges.put(it, new LogRange(log.firstEntry().getValue(), end)));
+    long start = logStart == null ? log.firstEntry().getValue() : logStart;
+    GroupSnapshot.partitions(groups).forEach(it -> ranges.put(it, new LogRange(start, end)));
     arrivals.update(snapshot(groups, ranges), nowMs, MINUTE).join();
     return arrivals.addTo(snapshot(groups, ranges), MINUTE).arrivalTimes();
   }
