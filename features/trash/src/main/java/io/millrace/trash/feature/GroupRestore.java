@@ -98,7 +98,8 @@ record GroupRestore(Survey.Found source, List<Offset> offsets, List<Risk> topicR
         List.of(entry.name()),
         isPartial()
             ? List.of(
-                "Offsets are restored only for existing topics that you may read. A topic that was deleted and has returned may need --accept skips-records.")
+                "Offsets are restored only for existing topics that you may read. For a topic that was deleted and has returned, run: millrace trash restore %s --accept skips-records --execute"
+                    .formatted(entry.id()))
             : List.of(),
         review(request, replaces).and(Review.of(topicRisks)));
   }

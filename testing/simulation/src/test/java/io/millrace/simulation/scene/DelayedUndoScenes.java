@@ -119,6 +119,31 @@ public final class DelayedUndoScenes {
     assertThat(c.causes()).contains("group_deletion");
   }
 
+  /// By name, a second restore would choose the offsets that the first one has replaced.
+  public static void aPartialRestoreOfAGroupNamesTheEntryWithTheOtherOffsets() {
+    var c = new TrashCluster(1, QUICK, Map.of());
+    c.site.createTopic("copy", 1, Map.of());
+    c.write(5);
+    c.admin.commit("billing", ORDERS, 3);
+    c.admin.commit("billing", TrashCluster.COPY, 0);
+    c.admin.deleteGroup("billing");
+    c.delete("orders");
+    c.site.createTopic("orders", 1, Map.of());
+    c.write(5);
+
+    var request = new TrashOperations.Restore("billing", null, null, List.of(), List.of());
+    var plan = c.site.read(TrashOperations.RESTORE, request);
+    assertThat(plan.notes())
+        .anyMatch(it -> it.contains("restore " + plan.entry().id() + " --accept skips-records"));
+
+    c.restore("billing", null);
+    var advised =
+        new TrashOperations.Restore(
+            plan.entry().id(), null, null, List.of(), List.of("skips-records"));
+    assertThat(c.site.read(TrashOperations.RESTORE, advised).partitions())
+        .contains(new Risk.Range(ORDERS, 3, 3));
+  }
+
   public static void aGroupReturnsAfterItsDeletedTopic() {
     var c = new TrashCluster(1, QUICK, Map.of());
     c.write(5);
