@@ -28,6 +28,9 @@ public interface LogView {
   /// The offset that the next record gets.
   long logEndOffset();
 
+  /// See [Compactable#compactedBelow].
+  long compactedBelow();
+
   /// Up to where it is known which offsets the log has: its end, but where the last batches are
   /// damaged. Those may have had more offsets than the log counts, as long as a replica may know.
   long knownEnd();

@@ -225,6 +225,11 @@ public final class PartitionLog implements LogView {
   }
 
   @Override
+  public long compactedBelow() {
+    return compactable.compactedBelow();
+  }
+
+  @Override
   public List<CorruptRange> damage() {
     return log.damage.ranges();
   }

@@ -91,6 +91,8 @@ public record LinkStatus(
   /// @param sourceEndOffset the source's high watermark at the last contact
   /// @param startOffset the log start in this cluster; null from an earlier release
   /// @param lastLeaderEpoch of the last record; null if unknown
+  /// @param compactedBelow the end of the offsets that the leader has compacted; null from an
+  ///   earlier release
   public record LinkedPartitionStatus(
       String topic,
       int partition,
@@ -104,7 +106,8 @@ public record LinkStatus(
       @Nullable String error,
       @Nullable Long sourceEndOffset,
       @Nullable Long startOffset,
-      @Nullable Integer lastLeaderEpoch) {
+      @Nullable Integer lastLeaderEpoch,
+      @Nullable Long compactedBelow) {
 
     public TopicPartition id() {
       return new TopicPartition(topic, partition);

@@ -207,7 +207,8 @@ public final class LinkMirror {
                 mirror == null ? null : mirror.error,
                 mirror == null ? null : mirror.sourceEnd(),
                 log.startOffset(),
-                log.lastEpoch() < 0 ? null : log.lastEpoch()));
+                log.lastEpoch() < 0 ? null : log.lastEpoch(),
+                log.compactedBelow()));
       }
     }
     return rows;

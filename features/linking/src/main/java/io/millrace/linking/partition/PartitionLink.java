@@ -38,6 +38,7 @@ public record PartitionLink(Partition partition) {
       long endOffset,
       int lastEpoch,
       long switchOffset,
+      long compactedBelow,
       boolean writable,
       boolean drained) {
 
@@ -81,6 +82,7 @@ public record PartitionLink(Partition partition) {
         log.logEndOffset(),
         log.epochs().epochForOffset(log.logEndOffset() - 1),
         limits.isPromoted(replica) ? new SwitchOffset(replica, limits).known() : -1,
+        log.compactedBelow(),
         limits.writeError(replica) == Errors.NONE && !limits.lacksLease(replica),
         topic.mode() == Mode.FENCED
             && replica.lastStableOffset() == log.logEndOffset()

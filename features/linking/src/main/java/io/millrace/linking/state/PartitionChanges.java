@@ -90,7 +90,8 @@ public final class PartitionChanges {
             row.error(),
             row.sourceEndOffset(),
             row.startOffset(),
-            row.lastLeaderEpoch())
+            row.lastLeaderEpoch(),
+            row.compactedBelow())
         : row;
   }
 }

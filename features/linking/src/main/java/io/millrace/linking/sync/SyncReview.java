@@ -27,11 +27,13 @@ public record SyncReview(LinkHost host, Link link) {
   /// For `promote` and `reverse`.
   public CompletableFuture<List<Risk>> beforeSwitch(RemoteMetadata source) {
     var groups = new SourceGroups(host, link, source);
+    var earlier = new EarlierRecords(host, link, source);
     return withWorkers(
         all(
             List.of(
                 new TopicVisibility(host, link).check(),
-                orUnknown("topics", new EarlierRecords(host, link, source).check()),
+                orUnknown("topics", earlier.check()),
+                earlier.formerCompactions(),
                 completedFuture(undoneCompactions().stream().map(Risk::requiringConsent).toList()),
                 orUnknown("groups", new GroupRisks(host, link).beforeSwitch(groups)),
                 new GroupRisks(host, link).shareGroups(true),

@@ -50,13 +50,16 @@ record UndoneCompactions(MetadataImage image) {
   List<Risk> risks(Link link) {
     return link.topics(image).entrySet().stream()
         .filter(it -> find(it.getValue()).filter(Comparison::undone).isPresent())
-        .map(it ->
-            Risk.of(
-                Risk.Kind.LOSES_RECORDS,
-                "topic " + it.getKey(),
-                "Only this cluster has compacted %s, so it may lack records that the source has. To get them back, follow \"Replace a mirror\" in docs/internals/links.md first."
-                    .formatted(it.getKey())))
+        .map(it -> risk(it.getKey()))
         .toList();
+  }
+
+  static Risk risk(String topic) {
+    return Risk.of(
+        Risk.Kind.LOSES_RECORDS,
+        "topic " + topic,
+        "This cluster has compacted %s, so it may lack records that the source has. To get them back, follow \"Replace a mirror\" in docs/internals/links.md first."
+            .formatted(topic));
   }
 
   private Optional<Comparison> find(LinkedTopic topic) {

@@ -40,6 +40,6 @@ class PartitionChangesTest {
 
   private static LinkedPartitionStatus row(int partition, long end, long rpoMs) {
     return new LinkedPartitionStatus(
-        "orders", partition, end, null, 0L, rpoMs, false, false, true, null, end, 0L, 0);
+        "orders", partition, end, null, 0L, rpoMs, false, false, true, null, end, 0L, 0, 0L);
   }
 }

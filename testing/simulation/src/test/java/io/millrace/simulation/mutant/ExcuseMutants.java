@@ -218,6 +218,11 @@ final class ExcuseMutants {
                 in("linking.sync.UndoneCompactions", "compare").takes("isFormerPrimary", false))
             .caught(5_000_328, Set.of("SwitchesKeepEarlierRecords")),
         Mutant.of(
+                PREFIX + "a corrected compaction, a switch hides the records of a failover",
+                regression("corrected-compaction-before-a-failover"),
+                in("linking.sync.EarlierRecords", "formerCompactions").takes("compact", true))
+            .caught(5_001_882, Set.of("SwitchesKeepEarlierRecords")),
+        Mutant.of(
                 PREFIX
                     + "the absence of a last copy, it leaves the ISR before Kafka's session ends",
                 "nodes=5 seconds=4 workloads=none faults=last-copy",

@@ -14,6 +14,8 @@ import io.millrace.admin.trash.TrashOperations;
 import io.millrace.simulation.link.LinkedClusters;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /// A link switches after a mistake at its primary.
 public final class LinkedUndoScenes {
@@ -70,6 +72,33 @@ public final class LinkedUndoScenes {
     pair.reverseTo(pair.west);
     pair.runSeconds(10);
     assertThat(pair.east.read(LinkOperations.REVERSE, LINK).review().risks()).isEmpty();
+  }
+
+  public static void theWayBackWarnsOfACompactionThatWasTurnedOffBeforeTheHealing() {
+    var pair = new LinkPair(1).mirroring(Map.of("segment.ms", "1000"));
+    for (String value : List.of("b", "c", "d")) {
+      pair.runSeconds(2);
+      pair.write(
+          pair.east, ORDERS, MemoryRecords.withRecords(Compression.NONE, pair.record("a", value)));
+    }
+    pair.awaitEqual(ORDERS);
+    pair.clusters.isolate(pair.east);
+    var east = new SiteAdmin(pair.clusters, pair.east);
+    east.set("orders", "cleanup.policy", "compact").maybeThrow();
+    pair.await(() -> !pair.east.values(ORDERS).contains("a"));
+    east.set("orders", "cleanup.policy", "delete").maybeThrow();
+    pair.failOver();
+    pair.heal();
+    pair.await(pair.west, LinkState.PRIMARY);
+
+    assertThat(pair.east.read(LinkOperations.REVERSE, LINK).review().risks())
+        .singleElement()
+        .matches(it -> it.detail().contains("compacted orders") && !it.consentRequired());
+
+    replaceMirror(pair);
+    assertThat(pair.east.read(LinkOperations.REVERSE, LINK).review().risks()).isEmpty();
+    pair.reverseTo(pair.east);
+    assertThat(pair.east.values(ORDERS)).containsExactly("a", "b", "c", "d");
   }
 
   public static void aReplacedMirrorNeedsNoConsentAfterAnUndoneCompaction() {
