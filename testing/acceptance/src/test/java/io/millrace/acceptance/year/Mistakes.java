@@ -68,12 +68,14 @@ final class Mistakes {
     runbook.with("orders", topic).run("trash list");
     if (runbook.maybeInterrupt("trash restore")) {
       // The repetition is refused if the brokers have completed the first attempt. The entry of a
-      // compacted topic stays, because the restored topic loses its superseded records.
+      // compacted topic stays, because the restored topic loses its superseded records. After an
+      // earlier compaction it stays too if the age of the first record is unknown.
+      boolean entryMayStay = topic.equals(Applications.STOCK) || site.onceCompacted.contains(topic);
       Wait.until(
           "the restore is complete",
           () ->
               runbook.attempt("trash restore").exitCode() == 0
-                  || (topic.equals(Applications.STOCK)
+                  || (entryMayStay
                       ? runbook.attempt("topic describe").exitCode() == 0
                       : entries(site, topic, "topic_deletion").isEmpty()));
     } else {
