@@ -81,18 +81,16 @@ record Administration(Comparison comparison, Choices choices) {
     trim(partition, offset, choices.broker(partition));
   }
 
-  /// Trims marker by marker, until the log starts outside all transactions. None may be open.
+  /// Trims marker by marker, until none depends on trimmed batches. No transaction may be open.
   void trimRestOfTransactions(Partition partition) {
-    while (partition.startsInTransaction()) {
-      var allowTrim = Requests.change(OpType.SET, "cleanup.policy", "delete");
-      change(Requests.alterConfigs(partition.topic, allowTrim), 1, partition.leader);
-      RecordBatch marker =
-          Fetch.all(partition).batches(comparison.kafka()).stream()
-              .filter(RecordBatch::isControlBatch)
-              .findFirst()
-              .orElseThrow();
-      assertThat(trim(partition, marker.nextOffset(), partition.leader)).isEqualTo(Errors.NONE);
-    }
+    partition
+        .markerAfterTrim(Fetch.all(partition).batches(comparison.kafka()))
+        .ifPresent(marker -> {
+          var allowTrim = Requests.change(OpType.SET, "cleanup.policy", "delete");
+          change(Requests.alterConfigs(partition.topic, allowTrim), 1, partition.leader);
+          assertThat(trim(partition, marker.nextOffset(), partition.leader)).isEqualTo(Errors.NONE);
+          trimRestOfTransactions(partition);
+        });
   }
 
   private Errors trim(Partition partition, long offset, int broker) {

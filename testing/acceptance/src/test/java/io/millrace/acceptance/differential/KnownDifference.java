@@ -24,7 +24,7 @@ enum KnownDifference {
   // Sequences avoid these, because the logs would differ afterwards.
   STALE_INIT("InitProducerId with a stale epoch"),
   BATCH_AFTER_LATE_RETRY("the next batch after a late retry from an ended transaction"),
-  MARKER_AFTER_TRIM("compaction of a marker whose transaction begins below the log start offset");
+  MARKER_AFTER_TRIM("compaction of a marker after trimmed batches of its producer");
 
   /// The first cell of the row.
   final String row;

@@ -3,9 +3,11 @@ package io.millrace.acceptance.differential;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
@@ -19,7 +21,9 @@ final class Partition {
   long startOffset;
   long endOffset;
 
-  /// The producers whose transaction begins below the start offset, and does not end there.
+  /// The producers with transactional batches below the start offset, and no commit after them
+  /// there. An abort does not count: Kafka's cleaner looks aborted transactions up from the start
+  /// offset on, and takes trimmed ones for a part of their producer's next commit.
   private final Set<Long> partlyTrimmed = new HashSet<>();
 
   Partition(String topic, int index) {
@@ -47,16 +51,26 @@ final class Partition {
     for (RecordBatch batch : batches) {
       if (batch.baseOffset() >= offset) {
         break;
-      } else if (batch.isControlBatch()) {
+      } else if (isCommit(batch)) {
         partlyTrimmed.remove(batch.producerId());
-      } else if (batch.isTransactional()) {
+      } else if (batch.isTransactional() && !batch.isControlBatch()) {
         partlyTrimmed.add(batch.producerId());
       }
     }
   }
 
-  boolean startsInTransaction() {
-    return !partlyTrimmed.isEmpty();
+  /// @param batches the log
+  /// @return the first marker that trimmed batches can keep in Kafka's log
+  Optional<RecordBatch> markerAfterTrim(List<RecordBatch> batches) {
+    return batches.stream()
+        .filter(batch -> batch.isControlBatch() && partlyTrimmed.contains(batch.producerId()))
+        .findFirst();
+  }
+
+  private static boolean isCommit(RecordBatch batch) {
+    return batch.isControlBatch()
+        && batch.iterator().hasNext()
+        && ControlRecordType.parse(batch.iterator().next().key()) == ControlRecordType.COMMIT;
   }
 
   /// Waits until the high watermark is at the log end.
