@@ -60,6 +60,8 @@ public record LinkReport(
   /// @param unreadableOffsets the number given up with missing or damaged remote segments
   /// @param compactedOffsets the number of diverged offsets that compaction had emptied
   /// @param uncertain whether a trim or compaction has made it unknown which records diverged
+  /// @param ownWrites whether the cluster had mirrored none of `recordsByLeaderEpoch`; false from
+  ///   an earlier release
   public record SavedTail(
       String clusterId,
       String topic,
@@ -75,7 +77,8 @@ public record LinkReport(
       long savedAtMs,
       long unreadableOffsets,
       long compactedOffsets,
-      boolean uncertain) {}
+      boolean uncertain,
+      boolean ownWrites) {}
 
   /// The part of one cluster.
   public static LinkReport of(

@@ -34,9 +34,11 @@ public record LostRecords(LinkHost host, Link link) {
                     + " mirrored record(s). See the report, replay those that you need, and delete the side topics."));
   }
 
-  /// This cluster's own writes have leader epochs from before it became the mirror.
+  /// This cluster's own writes have leader epochs from before it became the mirror. A mirror that
+  /// was replaced has no such epochs.
   private boolean wasMirrored(SavedTail tail) {
-    return LinkedTopic.of(host.image(), tail.topic()) instanceof LinkedTopic topic
+    return !tail.ownWrites()
+        && LinkedTopic.of(host.image(), tail.topic()) instanceof LinkedTopic topic
         && tail.recordsByLeaderEpoch().keySet().stream()
             .anyMatch(epoch -> epoch >= topic.sinceLeaderEpoch());
   }

@@ -21,6 +21,7 @@ import io.millrace.linking.state.PeerOperations.Handshake;
 import io.millrace.linking.state.PeerOperations.Notice;
 import io.millrace.linking.state.PeerOperations.NoticeResult;
 import io.millrace.linking.state.PeerOperations.PeerInfo;
+import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.metadata.link.LinkUpdate;
@@ -37,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataImage;
@@ -124,6 +126,13 @@ public final class LinkHost {
   /// The latest image that this broker's partitions have applied. Any thread.
   public MetadataImage image() {
     return image;
+  }
+
+  /// A topic's settings over this broker's defaults.
+  public LogConfig logConfig(String topic) {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    return LogConfig.of(broker.topicDefaults().get())
+        .with(image.configs().configMapForResource(resource));
   }
 
   /// Any thread.

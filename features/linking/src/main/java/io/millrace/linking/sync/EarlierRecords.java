@@ -7,7 +7,6 @@ import io.millrace.admin.plan.Risk;
 import io.millrace.linking.host.LinkHost;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
-import io.millrace.linking.state.FormerlyCompacted;
 import io.millrace.linking.state.Link;
 import io.millrace.log.config.LogConfig;
 import java.util.LinkedHashMap;
@@ -19,12 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /// Finds the mirrors that begin later than their source. A failover leaves them if the former
 /// primary had deleted records that the new one kept. After a switch, the source would follow the
-/// later log start, and delete those records too. Also finds the gaps of a former compaction.
+/// later log start, and delete those records too.
 record EarlierRecords(LinkHost host, Link link, RemoteMetadata source) {
 
   /// One risk per topic.
@@ -41,25 +39,6 @@ record EarlierRecords(LinkHost host, Link link, RemoteMetadata source) {
     return check()
         .thenApply(risks ->
             risks.stream().map(it -> Risk.of(it.kind(), it.resource(), it.detail())).toList());
-  }
-
-  /// One warning per topic that this cluster compacted as the primary, until a user turned that
-  /// off. The source may have followed both changes, so no consent is needed.
-  CompletableFuture<List<Risk>> formerCompactions() {
-    return host.brokers()
-        .partitions(link)
-        .thenApply(logs ->
-            logs.values().stream()
-                .filter(it ->
-                    it.compactedBelow() instanceof Long end
-                        && it.startOffset() instanceof Long start
-                        && start < end)
-                .map(LinkedPartitionStatus::topic)
-                .distinct()
-                .filter(
-                    it -> !config(it).compact() && !FormerlyCompacted.contains(host.image(), it))
-                .map(it -> UndoneCompactions.risk(it))
-                .toList());
   }
 
   /// An empty mirror is omitted, because it is copied again from the source's log start.
@@ -91,7 +70,7 @@ record EarlierRecords(LinkHost host, Link link, RemoteMetadata source) {
   /// The clusters have other segments, so retention alone makes their starts differ. Expired
   /// records are no loss. A size limit may explain any difference, and so needs no consent.
   private CompletableFuture<List<Risk>> review(String topic, Map<TopicIdPartition, Long> starts) {
-    LogConfig config = config(topic);
+    LogConfig config = host.logConfig(topic);
     CompletableFuture<Map<TopicIdPartition, Long>> unexpired =
         config.delete() && config.retentionMs() >= 0 && config.retentionMs() < host.nowMs()
             ? startingEarlier(starts, host.nowMs() - config.retentionMs())
@@ -103,12 +82,6 @@ record EarlierRecords(LinkHost host, Link link, RemoteMetadata source) {
             .map(it -> risk(it.getKey(), it.getValue()))
             .map(it -> hasSizeLimit ? it : it.requiringConsent())
             .toList());
-  }
-
-  private LogConfig config(String topic) {
-    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    return LogConfig.of(host.broker().topicDefaults().get())
-        .with(host.image().configs().configMapForResource(resource));
   }
 
   /// The partitions in which the source has a record of at least this timestamp before the start.
@@ -132,7 +105,7 @@ record EarlierRecords(LinkHost host, Link link, RemoteMetadata source) {
     return Risk.of(
         Risk.Kind.LOSES_RECORDS,
         "topic " + id.topic(),
-        "The source has records of %s before offset %d, which this cluster has deleted. As the mirror, the source would delete them too. To keep them, follow \"Replace a mirror\" in docs/internals/links.md first."
+        "The source has records of %s before offset %d, which this cluster has deleted. If the source becomes the mirror, it deletes them too. To keep them, follow \"Replace a mirror\" in docs/internals/links.md first."
             .formatted(id.topicPartition(), start));
   }
 }

@@ -27,13 +27,12 @@ public record SyncReview(LinkHost host, Link link) {
   /// For `promote` and `reverse`.
   public CompletableFuture<List<Risk>> beforeSwitch(RemoteMetadata source) {
     var groups = new SourceGroups(host, link, source);
-    var earlier = new EarlierRecords(host, link, source);
     return withWorkers(
         all(
             List.of(
                 new TopicVisibility(host, link).check(),
-                orUnknown("topics", earlier.check()),
-                earlier.formerCompactions(),
+                orUnknown("topics", new EarlierRecords(host, link, source).check()),
+                new UndoneCompactions(host).turnedOff(link),
                 completedFuture(undoneCompactions().stream().map(Risk::requiringConsent).toList()),
                 orUnknown("groups", new GroupRisks(host, link).beforeSwitch(groups)),
                 new GroupRisks(host, link).shareGroups(true),
@@ -69,7 +68,7 @@ public record SyncReview(LinkHost host, Link link) {
   }
 
   private List<Risk> undoneCompactions() {
-    return new UndoneCompactions(host.image()).risks(link);
+    return new UndoneCompactions(host).risks(link);
   }
 
   private List<Risk> deadLetters() {

@@ -146,7 +146,7 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
         current.keySet().stream().filter(key -> follows(key) && !wanted.containsKey(key)).toList();
     List<LinkUpdate> updates = new ArrayList<>();
     if (follows(TopicConfig.CLEANUP_POLICY_CONFIG)) {
-      new UndoneCompactions(host.image())
+      new UndoneCompactions(host)
           .compare(topic, compacts(current), compacts(wanted))
           .ifPresent(updates::add);
     }

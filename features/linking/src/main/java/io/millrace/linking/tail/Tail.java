@@ -160,7 +160,10 @@ final class Tail {
   }
 
   /// Call once, after the scan.
-  SavedTail summarize(String clusterId, TopicPartition partition, long endOffset, long nowMs) {
+  ///
+  /// @param mirroredEpoch the first leader epoch of this cluster as the mirror
+  SavedTail summarize(
+      String clusterId, TopicPartition partition, long endOffset, int mirroredEpoch, long nowMs) {
     countOpen();
     return new SavedTail(
         clusterId,
@@ -177,7 +180,8 @@ final class Tail {
         nowMs,
         skipped.entrySet().stream().mapToLong(it -> it.getValue() - it.getKey()).sum(),
         compacted,
-        isUncertain());
+        isUncertain(),
+        recordsByEpoch.tailMap(mirroredEpoch).isEmpty());
   }
 
   /// A compacted tail that has no record left may have had tombstones.

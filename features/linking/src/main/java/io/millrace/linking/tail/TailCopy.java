@@ -37,6 +37,7 @@ record TailCopy(LinkHost host, LocalLog local, Tail tail, UnreadableRanges unrea
               clusterName(),
               local.partition().topicPartition(),
               local.position().endOffset(),
+              local.position().topic().sinceLeaderEpoch(),
               host.nowMs());
         });
   }

@@ -30,7 +30,7 @@ class TailTest {
     tail.onSkipped(1, 3);
     tail.scan(MemoryRecords.withEndTransactionMarker(3, 0, 0, 7, (short) 0, abort), 3);
 
-    assertThat(tail.summarize("east", new TopicPartition("orders", 0), 4, 0).records()).isOne();
+    assertThat(tail.summarize("east", new TopicPartition("orders", 0), 4, 0, 0).records()).isOne();
     List<SimpleRecord> saved = new ArrayList<>();
     tail.select(data, 0, saved);
     assertThat(saved)
@@ -63,7 +63,7 @@ class TailTest {
 
     tail.onKeysMissing();
 
-    assertThat(tail.summarize("east", new TopicPartition("orders", 0), end, 0).uncertain())
+    assertThat(tail.summarize("east", new TopicPartition("orders", 0), end, 0, 0).uncertain())
         .isEqualTo(uncertain);
   }
 
@@ -81,6 +81,6 @@ class TailTest {
 
   private static SavedTail summarize(TailBounds bounds, MemoryRecords batch) {
     var tail = new Tail(bounds);
-    return tail.summarize("east", new TopicPartition("orders", 0), tail.scan(batch, 0), 0);
+    return tail.summarize("east", new TopicPartition("orders", 0), tail.scan(batch, 0), 0, 0);
   }
 }

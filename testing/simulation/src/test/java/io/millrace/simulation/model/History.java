@@ -313,6 +313,7 @@ final class History {
               0,
               unreadableOffsets,
               0,
+              false,
               false));
       return this;
     }

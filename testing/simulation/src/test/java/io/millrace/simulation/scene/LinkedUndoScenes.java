@@ -40,6 +40,21 @@ public final class LinkedUndoScenes {
     assertThat(pair.east.values(ORDERS)).containsExactly("a", "b");
   }
 
+  public static void aReplacedMirrorDoesNotTakeItsOwnTailForALossAtTheSource() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    pair.clusters.isolate(pair.east);
+    pair.write(pair.east, "diverged");
+    pair.failOver();
+    pair.heal();
+    pair.await(pair.west, LinkState.PRIMARY);
+
+    replaceMirror(pair);
+    pair.awaitEqual(ORDERS);
+
+    assertThat(pair.status(pair.east).problems()).isEmpty();
+    assertThat(pair.east.read(LinkOperations.REPORT, LINK).records()).isOne();
+  }
+
   /// The new primary deletes them only at its next check.
   public static void expiredRecordsDoNotDelayTheWayBack() {
     LinkPair pair = failOverAfterTrim(Map.of("retention.ms", "30000"));
