@@ -106,11 +106,16 @@ final class BackupVerify implements Callable<Integer> {
       List<TopicIdPartition> found = stored.get(topic.id());
       problems.addAll(
           found == null
-              ? List.of(
-                  topic.describe()
-                      + " is not in the store: it was deleted, or has lost all its objects")
+              ? List.of(describeMissing(store, topic))
               : StoredTopic.read(store, found, !quick).problems());
     }
+  }
+
+  private static String describeMissing(OpenStore store, BackupItem.Topic topic) {
+    return store.deletedId(topic.id()).isPresent()
+        ? "%s was deleted after the backup, and is still in the store: millrace tier restore %s brings it back"
+            .formatted(topic.describe(), topic.id())
+        : topic.describe() + " is not in the store: it was deleted, or has lost all its objects";
   }
 
   private void report(Backup backup, List<String> stored) {

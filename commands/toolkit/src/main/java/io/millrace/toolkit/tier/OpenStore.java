@@ -173,7 +173,10 @@ public final class OpenStore implements AutoCloseable {
     for (String topic : topics) {
       if (all.stream().noneMatch(each -> isOf(topic, each))) {
         throw CommandFailure.failed(
-            url + " holds no topic " + topic, "`millrace tier verify --quick` lists what it holds");
+            url + " holds no topic " + topic,
+            deletedId(topic)
+                .map(id -> "it was deleted, and the store still has it under its id " + id)
+                .orElse("`millrace tier verify --quick` lists what it holds"));
       }
     }
     return all.stream()
@@ -185,6 +188,16 @@ public final class OpenStore implements AutoCloseable {
             Collectors.groupingBy(
                 TopicIdPartition::topicId, LinkedHashMap::new, Collectors.toList()))
         .values();
+  }
+
+  /// The id of a deleted topic that the store keeps for the trash.
+  ///
+  /// @param topic its name or id
+  public Optional<Uuid> deletedId(String topic) {
+    return ask(Inventory::deletedPartitions).stream()
+        .filter(each -> isOf(topic, each))
+        .map(TopicIdPartition::topicId)
+        .findFirst();
   }
 
   private static boolean isOf(String topic, TopicIdPartition partition) {

@@ -211,7 +211,8 @@ final class RestorePlanner {
             Risk.of(
                 Risk.Kind.LOSES_RECORDS,
                 topic.describe(),
-                "It would be created without its remote records. Name the store that has them."));
+                "It would be created without its remote records. Name the store that has them. If the topic was deleted after the backup, the store may still have it: first run millrace tier restore "
+                    + topic.id()));
       }
     }
     return risks.stream().map(Risk::requiringConsent).toList();
