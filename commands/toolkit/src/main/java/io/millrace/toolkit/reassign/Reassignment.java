@@ -167,7 +167,13 @@ public final class Reassignment {
   private boolean anyCanProceed(Collection<PartitionReassignment> pending) {
     List<Integer> alive =
         Failures.await("brokers", admin.describeCluster().nodes()).stream().map(Node::id).toList();
-    return pending.stream().anyMatch(each -> alive.containsAll(awaitedReplicas(each)));
+    return pending.stream()
+        .anyMatch(each -> alive.containsAll(awaitedReplicas(each)) && hasSource(each, alive));
+  }
+
+  private static boolean hasSource(PartitionReassignment move, List<Integer> alive) {
+    return move.replicas().stream()
+        .anyMatch(id -> alive.contains(id) && !move.addingReplicas().contains(id));
   }
 
   /// The controller lowers a replication factor only once all remaining replicas are in sync.

@@ -104,7 +104,7 @@ final class PartitionHealth {
                   count(leaderless, "has no leader", "have no leader"),
                   awayOfLeaderless.isEmpty()
                       ? "all their brokers run: restore failed or missing disks first. As a last resort,"
-                          + " millrace partition elect --unclean TOPIC:N elects a replica that may lack records"
+                          + " millrace partition elect --unclean TOPIC:N --accept loses-records elects a replica that may lack records"
                       : "start " + brokers.named(awayOfLeaderless))
               .on(leaderless)
               .at(awayOfLeaderless));
