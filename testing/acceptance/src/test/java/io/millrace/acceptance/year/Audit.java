@@ -8,6 +8,8 @@ import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -90,6 +93,20 @@ final class Audit {
           List::isEmpty);
     }
     return read;
+  }
+
+  /// Deletes all tiered topics for good. The store must then have no segment.
+  static void checkStoreFreed(Site site) {
+    site.applications.finish();
+    List<String> tiered = Setup.tieredTopics(site);
+    Stream.concat(List.copyOf(site.otherTopics).stream(), tiered.stream())
+        .filter(topic -> tiered.stream().anyMatch(topic::startsWith))
+        .forEach(it -> Mistakes.erase(site, it));
+    Path segments = site.directory.resolve("store/segments");
+    Wait.until(
+        "the store is freed",
+        () -> Suite.walk(segments).filter(Files::isRegularFile).limit(3).toList(),
+        List::isEmpty);
   }
 
   /// `health --strict` must pass without a warning. Each kind of warning fails only one audit.

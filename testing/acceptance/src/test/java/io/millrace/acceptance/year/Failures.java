@@ -1,14 +1,20 @@
 package io.millrace.acceptance.year;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 
 /// Lost processes, disks, brokers and zones, and their repair.
 final class Failures {
+  private static final String UPLOADS = "uploads";
+
   private Failures() {}
 
   /// A rolling restart of some or all nodes.
@@ -94,18 +100,40 @@ final class Failures {
     host.start().awaitReady();
   }
 
-  /// Another program fills a disk, and later removes its file.
+  /// Another program fills a disk. If the disk has a large topic, its deletion must end the problem
+  /// while that program's file remains.
   static void fillDisk(Site site, Runbook runbook) throws IOException {
     Host host = site.pick(site.primary.brokers());
-    Path disk = site.pick(host.disks().toList());
+    boolean deletesTopic = site.random.nextBoolean();
+    Path disk = deletesTopic ? writeUploads(site, host) : site.pick(host.disks().toList());
     Path file = disk.resolveSibling("core.dump");
     Files.write(file, new byte[(int) disk.toFile().getUsableSpace() - (1 << 20)]);
     try {
-      site.primary.awaitProblem("disk_full");
+      String remedy = site.primary.awaitProblem("disk_full").path("remedy").asText();
       site.applications.awaitWrites();
+      if (deletesTopic) {
+        assertThat(remedy).startsWith("delete topics");
+        site.primary.run("topic delete %s --accept loses-records", UPLOADS);
+        site.ledger.release(UPLOADS, _ -> true);
+        Wait.until(
+            "the deletion frees the disk",
+            () -> site.primary.json("health").path("problems").findValuesAsText("kind"),
+            kinds -> !kinds.contains("disk_full"));
+      }
     } finally {
       Files.delete(file);
     }
+  }
+
+  /// Creates a topic of 16 MiB on this host alone, and returns its log directory.
+  private static Path writeUploads(Site site, Host host) {
+    site.primary.administrator().create(new NewTopic(UPLOADS, Map.of(0, List.of(host.id))));
+    Setup.writeMebibytes(site, UPLOADS, 16);
+    return host.folders()
+        .filter(it -> it.endsWith(UPLOADS + "-0"))
+        .findAny()
+        .orElseThrow()
+        .getParent();
   }
 
   /// A broker is down until the repair has replaced its replicas. It returns late, or never.

@@ -50,7 +50,11 @@ final class Ledger {
   }
 
   /// A record that an application is about to send.
-  record Draft(long id, ProducerRecord<String, String> record) {}
+  record Draft(long id, ProducerRecord<String, String> record) {
+    Entry at(int partition, long offset) {
+      return new Entry(id, partition, offset, record.key(), Objects.hashCode(record.value()));
+    }
+  }
 
   private final Map<String, Map<Long, Entry>> required = new TreeMap<>();
 
@@ -59,6 +63,10 @@ final class Ledger {
 
   /// Records that may have been written, although no acknowledgement has arrived.
   private final Set<Long> inDoubt = new HashSet<>();
+
+  /// By the id of each of their records, the transactions whose commit is in doubt. Each has its
+  /// records with their topics.
+  private final Map<Long, Map<Entry, String>> commitsInDoubt = new HashMap<>();
 
   private final Set<Long> delivered = new HashSet<>();
 
@@ -78,18 +86,35 @@ final class Ledger {
     return new Draft(id, record);
   }
 
-  /// Call it before a record is sent outside a transaction, or before its transaction commits.
+  /// Call it before a record is sent outside a transaction.
   synchronized void attempt(Draft draft) {
     uncommitted.remove(draft.id());
     inDoubt.add(draft.id());
   }
 
-  synchronized void acknowledge(Draft draft, int partition, long offset) {
-    var record = draft.record();
-    inDoubt.remove(draft.id());
-    require(
-        record.topic(),
-        new Entry(draft.id(), partition, offset, record.key(), Objects.hashCode(record.value())));
+  /// Call it before a transaction commits. If one of its records is read, all are required.
+  ///
+  /// @param topics by record
+  synchronized void attemptCommit(Map<Entry, String> topics) {
+    var transaction = new HashMap<>(topics);
+    for (Entry entry : topics.keySet()) {
+      uncommitted.remove(entry.id());
+      commitsInDoubt.put(entry.id(), transaction);
+    }
+  }
+
+  synchronized void acknowledge(String topic, Entry entry) {
+    resolveDoubt(topic, entry);
+    require(topic, entry);
+  }
+
+  private void resolveDoubt(String topic, Entry entry) {
+    if (inDoubt.remove(entry.id())) {
+      require(topic, entry);
+    } else if (commitsInDoubt.get(entry.id()) instanceof Map<Entry, String> transaction) {
+      transaction.forEach((sibling, itsTopic) -> require(itsTopic, sibling));
+      commitsInDoubt.values().removeIf(it -> it == transaction);
+    }
   }
 
   synchronized void require(String topic, Entry entry) {
@@ -103,13 +128,17 @@ final class Ledger {
   /// These records may be missing from the topic from now on.
   synchronized void release(String topic, Predicate<Entry> released) {
     required.getOrDefault(topic, new HashMap<>()).values().removeIf(released);
+    for (Map<Entry, String> transaction : commitsInDoubt.values()) {
+      transaction
+          .entrySet()
+          .removeIf(it -> it.getValue().equals(topic) && released.test(it.getKey()));
+    }
   }
 
   /// A `read_committed` consumer has received this record.
   synchronized void deliver(String topic, Entry entry) {
-    if (delivered.add(entry.id()) && inDoubt.contains(entry.id())) {
-      require(topic, entry);
-    }
+    delivered.add(entry.id());
+    resolveDoubt(topic, entry);
     if (uncommitted.contains(entry.id())) {
       violations.add("an uncommitted record was delivered: " + entry);
     }
@@ -143,8 +172,8 @@ final class Ledger {
     for (Entry entry : read) {
       if (found.putIfAbsent(entry.id(), entry) != null) {
         duplicates.add(entry);
-      } else if (inDoubt.contains(entry.id())) {
-        require(topic, entry);
+      } else {
+        resolveDoubt(topic, entry);
       }
     }
     Map<String, List<Entry>> byKey = read.stream().collect(groupingBy(Entry::key));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Smoke;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 @Smoke
@@ -61,6 +62,20 @@ class LedgerTest {
   }
 
   @Test
+  void aCommitInDoubtHasAllItsRecordsOrNone() {
+    var order = stored(ledger.draft(TOPIC, 0, "a", 0));
+    var trimmed = stored(ledger.draft(TOPIC, 0, "b", 0));
+    var stock = stored(ledger.draft("stock", 0, "c", 0));
+    ledger.attemptCommit(Map.of(order, TOPIC, trimmed, TOPIC, stock, "stock"));
+    assertThat(compare(false)).isEmpty();
+
+    ledger.release(TOPIC, trimmed::equals);
+    ledger.deliver("stock", stock);
+
+    assertThat(compare(false)).singleElement().asString().contains("1 missing", "key=a");
+  }
+
+  @Test
   void aRecordOfAnAbortedTransactionMustNotBeRead() {
     var aborted = stored(ledger.draft(TOPIC, 0, "a", 0));
     ledger.deliver(TOPIC, aborted);
@@ -89,13 +104,12 @@ class LedgerTest {
     var draft = ledger.draft(TOPIC, 0, key, 0);
     var entry = stored(draft);
     ledger.attempt(draft);
-    ledger.acknowledge(draft, 0, entry.offset());
+    ledger.acknowledge(TOPIC, entry);
     return entry;
   }
 
   private Ledger.Entry stored(Ledger.Draft draft) {
-    var record = draft.record();
-    return new Ledger.Entry(draft.id(), 0, nextOffset++, record.key(), record.value().hashCode());
+    return draft.at(0, nextOffset++);
   }
 
   private Ledger.Entry moved(Ledger.Entry entry) {

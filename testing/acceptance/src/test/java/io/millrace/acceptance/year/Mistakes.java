@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Program;
+import io.millrace.acceptance.year.Runbook.Victim;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,9 @@ final class Mistakes {
     // members stay in the trash.
     site.ledger.forgetConsumed(topics);
     maybeDelayUndo(site, List.of(Operation.CRASH));
-    topics.forEach(it -> restoreDeleted(site, runbook, it));
+    for (String topic : topics) {
+      restoreDeleted(site, runbook, topic);
+    }
     assertThat(topics.stream().map(it -> settings(site, it))).containsExactlyElementsOf(settings);
   }
 
@@ -64,25 +67,30 @@ final class Mistakes {
     }
   }
 
-  private static void restoreDeleted(Site site, Runbook runbook, String topic) {
+  /// The entry must leave the trash, unless the plan says that it stays.
+  private static void restoreDeleted(Site site, Runbook runbook, String topic) throws IOException {
     runbook.with("orders", topic).run("trash list");
-    if (runbook.maybeInterrupt("trash restore")) {
-      // The repetition is refused if the brokers have completed the first attempt. The entry of a
-      // compacted topic stays, because the restored topic loses its superseded records. After an
-      // earlier compaction it stays too if the age of the first record is unknown.
-      boolean entryMayStay = topic.equals(Applications.STOCK) || site.onceCompacted.contains(topic);
+    int entries = entries(site, topic, "topic_deletion").size();
+    String risks = site.primary.attempt("trash restore %s", topic).err();
+    Victim victim = runbook.maybeInterrupt("trash restore");
+    if (victim == Victim.NONE) {
+      risks += runbook.attempt("trash restore").expectSuccess().err();
+    } else {
+      // The repetition is refused if the brokers continue with the first attempt.
       Wait.until(
           "the restore is complete",
           () ->
               runbook.attempt("trash restore").exitCode() == 0
-                  || (entryMayStay
-                      ? runbook.attempt("topic describe").exitCode() == 0
-                      : entries(site, topic, "topic_deletion").isEmpty()));
-    } else {
-      runbook.run("trash restore");
+                  || runbook.attempt("topic describe").exitCode() == 0);
     }
     Wait.until(
         "the topic is back", () -> runbook.attempt("topic describe"), it -> it.exitCode() == 0);
+    if (victim != Victim.NODE && !risks.contains(" stays")) {
+      Wait.until(
+          "the entry leaves the trash",
+          () -> entries(site, topic, "topic_deletion"),
+          it -> it.size() < entries);
+    }
     Links.replaceFailedMirror(site, topic);
   }
 
@@ -135,7 +143,8 @@ final class Mistakes {
             .formatted(Audit.IDLE_GROUP);
     withConsent(site, "loses-offsets", mistake);
     maybeDelayUndo(site, List.of(Operation.CRASH, Operation.NEW_BROKER));
-    if (runbook.with("billing", Audit.IDLE_GROUP).maybeInterrupt("trash restore billing")) {
+    runbook.with("billing", Audit.IDLE_GROUP);
+    if (runbook.maybeInterrupt("trash restore billing") != Victim.NONE) {
       // The repetition is refused if the first attempt was completed. The audit checks the offsets.
       runbook.attempt("trash restore billing");
     } else {
@@ -197,7 +206,7 @@ final class Mistakes {
   }
 
   private static void restoreRemoved(Site site, Runbook runbook, String topic) {
-    boolean interrupted = runbook.maybeInterrupt("trash restore");
+    boolean interrupted = runbook.maybeInterrupt("trash restore") != Victim.NONE;
     Program.Ended restore = runbook.attempt("trash restore");
     if (site.onceCompacted.contains(topic) && restore.err().contains("known to be complete")) {
       // A new or restarted replica cannot tell whether another one has the records of its gaps.

@@ -28,6 +28,15 @@ final class Runbook {
       Pattern.compile(
           "(?m)^ *(?:until )?millrace ([^\\s;]+(?: [^\\s;]+)*)|`(?:millrace )?([^`\n]+)`");
 
+  private static final int ODDS_OF_INTERRUPTION = Integer.getInteger("year.interruptions", 3);
+
+  /// The process that is killed during a command.
+  enum Victim {
+    NONE,
+    COMMAND,
+    NODE
+  }
+
   private final Site site;
   private final String section;
   private final Map<String, String> names = new HashMap<>();
@@ -119,17 +128,21 @@ final class Runbook {
 
   /// As [#run], possibly after an [interrupted][#maybeInterrupt] attempt.
   void runRepeatable(String start, String... options) {
-    maybeInterrupt(start, options);
-    run(start, options);
+    if (maybeInterrupt(start, options) == Victim.NODE) {
+      Wait.until("the repetition succeeds", () -> attempt(start, options).exitCode() == 0);
+    } else {
+      run(start, options);
+    }
   }
 
-  /// One time in three, starts a command as a process, and kills it once it has printed its plan.
-  ///
-  /// @return whether it has done so
-  boolean maybeInterrupt(String start, String... options) {
-    if (site.random.nextInt(3) > 0) {
-      return false;
+  /// One time in three, starts a command as a process. Once it has printed its plan, either the
+  /// command is killed, or a node is killed and restarted.
+  Victim maybeInterrupt(String start, String... options) {
+    if (site.random.nextInt(ODDS_OF_INTERRUPTION) > 0) {
+      return Victim.NONE;
     }
+    Victim victim = site.pick(List.of(Victim.COMMAND, Victim.NODE));
+    Host host = site.pick(site.hosts().filter(Host::isRunning).toList());
     List<String> words = site.primary.addressed(command(start, options));
     site.log("millrace %s", String.join(" ", words));
     try (var process = site.process(Version.CURRENT, words).start()) {
@@ -138,8 +151,19 @@ final class Runbook {
           Wait.PATIENCE,
           () -> !process.isAlive() || !process.out().isEmpty(),
           printed -> printed);
-      site.log("  %s", process.isAlive() ? "gets SIGKILL" : "has ended before its SIGKILL");
+      if (victim == Victim.COMMAND) {
+        site.log("  %s", process.isAlive() ? "gets SIGKILL" : "has ended before its SIGKILL");
+      } else {
+        host.kill();
+        host.start().awaitReady();
+        Program.Ended ended = process.awaitEnd(Wait.PATIENCE);
+        site.log("  the command exits with %s %s", ended.exitCode(), ended.err().strip());
+        if (start.startsWith("trash")) {
+          // The runbook requires all brokers.
+          site.primary.awaitHealthy();
+        }
+      }
     }
-    return true;
+    return victim;
   }
 }

@@ -35,7 +35,7 @@ final class Setup {
     if (shape.linked() && !shape.previousRelease() && site.offers("cert", "trust")) {
       Links.shareName(site);
     }
-    site.clusters().forEach(it -> it.hosts.forEach(Host::start));
+    site.hosts().forEach(Host::start);
     for (Cluster cluster : site.clusters()) {
       cluster.hosts.forEach(Host::awaitReady);
       cluster.awaitHealthy();
@@ -105,16 +105,20 @@ final class Setup {
   private static void fillDisksUnevenly(Site site) throws IOException {
     site.primary.run("topic create %s -p 1", ARCHIVE);
     site.otherTopics.add(ARCHIVE);
-    try (var writer =
-        new Writer(site.applicationClients(), site.ledger, List.of(), "none", false)) {
-      for (int i = 0; i < 2 * ARCHIVE_MEBIBYTES; i++) {
-        writer.write(List.of(site.ledger.draft(ARCHIVE, 0, "page", MEBIBYTE / 2)));
-      }
-    }
+    writeMebibytes(site, ARCHIVE, ARCHIVE_MEBIBYTES);
     var archive = new TopicPartition(ARCHIVE, 0);
     for (Host host : site.primary.brokers()) {
       if (!site.primary.replicasOn(host).contains(archive)) {
         addOtherFiles(site, host);
+      }
+    }
+  }
+
+  static void writeMebibytes(Site site, String topic, int mebibytes) {
+    try (var writer =
+        new Writer(site.applicationClients(), site.ledger, List.of(), "none", false)) {
+      for (int i = 0; i < 2 * mebibytes; i++) {
+        writer.write(List.of(site.ledger.draft(topic, 0, "page", MEBIBYTE / 2)));
       }
     }
   }

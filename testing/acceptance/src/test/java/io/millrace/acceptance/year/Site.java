@@ -80,6 +80,10 @@ final class Site implements AutoCloseable {
     return Stream.concat(Stream.of(primary), Stream.ofNullable(mirror)).toList();
   }
 
+  Stream<Host> hosts() {
+    return clusters().stream().flatMap(it -> it.hosts.stream());
+  }
+
   /// Kafka's clients with the applications' credentials.
   Clients applicationClients() {
     return applicationClients(
@@ -115,7 +119,7 @@ final class Site implements AutoCloseable {
     }
     Program.Ended ended = commands.run(words, input);
     failedCommand = ended.exitCode() == 0 ? List.of() : words;
-    if (retry == (ended.exitCode() == 0)) {
+    if (ended.exitCode() == 0 ? retry || !ended.err().isBlank() : !retry) {
       log("  exits with %s %s", ended.exitCode(), ended.err().strip());
     }
     return ended;

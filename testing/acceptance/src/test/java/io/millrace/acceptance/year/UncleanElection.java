@@ -44,12 +44,21 @@ final class UncleanElection {
     write(site);
     List<Ledger.Entry> lastCopies = new ArrayList<>(site.ledger.required(TOPIC));
     lastCopies.removeAll(shared);
-    site.ledger.release(TOPIC, lastCopies::contains);
 
     Failures.takeAway(site, last, true);
     stale.start().awaitReady();
     Wait.until("the partition is offline", () -> state(cluster).leader() == null);
-    cluster.awaitProblem("no_leader");
+    assertThat(cluster.awaitProblem("no_leader").path("remedy").asText())
+        .startsWith("start broker " + last.id);
+    if (!repaired && site.random.nextBoolean()) {
+      // The remedy loses nothing.
+      last.resume().awaitReady();
+      cluster.awaitHealthy();
+      Audit.compare(site, List.of(TOPIC));
+      Mistakes.erase(site, TOPIC);
+      return;
+    }
+    site.ledger.release(TOPIC, lastCopies::contains);
     runbook
         .with("TOPIC[:N]", TOPIC + ":0")
         .run("partition elect --unclean", "--accept", "loses-records");

@@ -3,7 +3,9 @@ package io.millrace.acceptance.year;
 import io.millrace.acceptance.harness.Clients;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -67,18 +69,20 @@ final class Writer implements Application.Client {
       drafts.forEach(ledger::attempt);
     }
     var sent = drafts.stream().map(it -> producer.send(it.record())).toList();
-    List<RecordMetadata> positions = sent.stream().map(Clients::get).toList();
+    Map<Ledger.Entry, String> written = new HashMap<>();
+    for (int i = 0; i < drafts.size(); i++) {
+      RecordMetadata position = Clients.get(sent.get(i));
+      written.put(drafts.get(i).at(position.partition(), position.offset()), position.topic());
+    }
     if (transactional) {
       if (rounds % 3 == 1) {
         producer.abortTransaction();
         return;
       }
-      drafts.forEach(ledger::attempt);
+      ledger.attemptCommit(written);
       producer.commitTransaction();
     }
-    for (int i = 0; i < drafts.size(); i++) {
-      ledger.acknowledge(drafts.get(i), positions.get(i).partition(), positions.get(i).offset());
-    }
+    written.forEach((entry, topic) -> ledger.acknowledge(topic, entry));
   }
 
   @Override

@@ -90,6 +90,10 @@ final class Year {
       }
       healthy = audit(site, audit, i == length - 1);
     }
+    // A restored cluster does not know the objects of the lost one's trash.
+    if (healthy && site.shape.tiered() && !operations.contains(Operation.LOST_CLUSTER)) {
+      attempt(site, () -> Audit.checkStoreFreed(site));
+    }
   }
 
   /// @return whether the run can continue
@@ -98,7 +102,7 @@ final class Year {
     attempt(
         site,
         () -> {
-          for (Host host : site.clusters().stream().flatMap(it -> it.hosts.stream()).toList()) {
+          for (Host host : site.hosts().toList()) {
             assertThat(host.hasCrashed()).as(() -> host + " has exited").isFalse();
           }
         });
