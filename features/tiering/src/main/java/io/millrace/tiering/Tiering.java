@@ -24,6 +24,7 @@ import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import io.millrace.trash.FolderContents;
 import io.millrace.trash.LogExtent;
 import io.millrace.trash.RemoteTrash;
+import io.millrace.trash.Trash;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +34,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -53,6 +53,7 @@ public final class Tiering implements RemoteTrash {
 
   private final TierHost host;
   private final LeaderCheck leader;
+  private final Trash trash;
   private final Supplier<TopicTable> hosted;
   private final Runnable createCatalog;
   private final Catalog catalog;
@@ -79,16 +80,18 @@ public final class Tiering implements RemoteTrash {
       LeaderCheck leader,
       Supplier<TopicTable> hosted,
       Runnable createCatalog,
-      Predicate<Uuid> inTrash) {
+      Trash trash) {
     this.host = host;
     this.leader = leader;
+    this.trash = trash;
     this.hosted = hosted;
     this.createCatalog = createCatalog;
     this.catalog = new Catalog(host, brokers, new CatalogNews());
     this.cache = new RemoteCache(host);
     this.tasks = new Turns(host.control(), () -> host.settings().leadersAtOnce());
     this.compactions = new Turns(host.control(), () -> 1);
-    this.sweeper = new Sweeper(host, catalog, tasks, inTrash);
+    this.sweeper =
+        new Sweeper(host, catalog, tasks, topicId -> trash.rules().keepsDeleted(topicId));
   }
 
   public void start() {
@@ -300,7 +303,8 @@ public final class Tiering implements RemoteTrash {
                   cache,
                   partition,
                   leader,
-                  reign -> new Leadership(reign, cache, tasks, compactions, leader)));
+                  reign ->
+                      new Leadership(reign, cache, tasks, compactions, leader, trash.cluster())));
     }
   }
 

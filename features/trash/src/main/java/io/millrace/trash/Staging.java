@@ -20,7 +20,11 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///  EMPTY --link the sources--> LINKED --recover, cut, end transactions, sync--> COMPLETE
 ///  COMPLETE --the topic is created: rename--> ADOPTED --checkpoint, delete the note--> a replica
-///  EMPTY, LINKED, COMPLETE --a failure, another attempt, or expiry--> deleted
+///  EMPTY, LINKED, COMPLETE --a failure, a discarded source, or expiry--> deleted
 /// ```
 ///
 /// The state is in the staged folder: its note is `inSync` from COMPLETE on. The sources are only
@@ -44,13 +48,20 @@ public final class Staging implements DirectoryTrash.StagedLogs {
   public record Target(
       TopicIdPartition partition, long start, long end, int markerEpoch, List<Long> committed) {}
 
+  private static final long ABANDONED_NANOS = TimeUnit.MINUTES.toNanos(5);
+
   private final Trash trash;
+  private final long startNanos;
+
+  /// By topic id, the last request of its restore.
+  private final Map<Uuid, Long> requestedNanos = new ConcurrentHashMap<>();
 
   /// Adopted folders whose offsets are only in their notes, and not in the checkpoints yet.
   private final Map<Path, LogDirectory> adopted = new LinkedHashMap<>();
 
-  Staging(Trash trash) {
+  Staging(Trash trash, long startNanos) {
     this.trash = trash;
+    this.startNanos = startNanos;
   }
 
   /// Links an item, the live log that continues it, or both, into a new log.
@@ -60,8 +71,9 @@ public final class Staging implements DirectoryTrash.StagedLogs {
       throws IOException {
     LogDirectory directory =
         item != null ? item.directory() : Invariant.present(live, "a source").hosted().directory();
+    var empty = new LogExtent(0, 0, 0, 0, new TreeMap<>());
     TrashItem staged =
-        trash.create(directory, note(target, new LogExtent(0, 0, 0, 0, new TreeMap<>()), false));
+        trash.create(directory, note(target, empty, false, item == null ? "" : item.name()));
     try {
       @Nullable LogExtent[] linked = new LogExtent[1];
       if (live != null) {
@@ -89,14 +101,9 @@ public final class Staging implements DirectoryTrash.StagedLogs {
     }
   }
 
-  private TrashNote note(Target target, LogExtent extent, boolean complete) {
-    return TrashNote.of(
-        target.partition,
-        TrashCause.STAGED,
-        trash.world.clock().wallMs(),
-        TopicPolicy.Definition.UNKNOWN,
-        extent,
-        complete);
+  private TrashNote note(Target target, LogExtent extent, boolean complete, String source) {
+    return TrashNote.ofStaged(
+        target.partition, trash.world.clock().wallMs(), extent, complete, source);
   }
 
   private @Nullable LogExtent linkLive(@Nullable TrashItem item, Trashable segments, Path folder)
@@ -176,7 +183,8 @@ public final class Staging implements DirectoryTrash.StagedLogs {
       log.abandon();
     }
     TrashItem.syncFolder(disk, folder);
-    staged.update(_ -> note(target, LogExtent.of(log, target.start, log.logEndOffset()), true));
+    LogExtent whole = LogExtent.of(log, target.start, log.logEndOffset());
+    staged.update(it -> note(target, whole, true, it.source()));
     TrashItem.syncFolder(disk, folder);
     return log.localStartOffset();
   }
@@ -197,6 +205,28 @@ public final class Staging implements DirectoryTrash.StagedLogs {
   /// The logs that wait for this topic.
   public List<TrashItem> staged(Uuid topicId) {
     return trash.itemsOf(topicId, note -> note.cause() == TrashCause.STAGED);
+  }
+
+  /// The topics for which logs were staged from any of these items.
+  public Stream<Uuid> targetsOf(Set<String> items) {
+    return trash.items(note -> items.contains(note.source())).stream()
+        .map(it -> it.note().partition().topicId())
+        .distinct();
+  }
+
+  /// A restore is still waiting for the logs of this topic. Does not block.
+  public void onRequest(Uuid topicId) {
+    long nowNanos = trash.world.clock().nanos();
+    requestedNanos.values().removeIf(it -> nowNanos - it > ABANDONED_NANOS);
+    requestedNanos.put(topicId, nowNanos);
+  }
+
+  /// Whether a full disk may evict a staged log. A restore asks for its logs once more just before
+  /// it creates the topic, and fails if they are gone.
+  boolean isAbandoned(TrashNote note) {
+    long lastNanos = requestedNanos.getOrDefault(note.partition().topicId(), startNanos);
+    return note.cause() == TrashCause.STAGED
+        && trash.world.clock().nanos() - lastNanos > ABANDONED_NANOS;
   }
 
   private @Nullable TrashItem find(TopicIdPartition partition) {

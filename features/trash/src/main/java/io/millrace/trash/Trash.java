@@ -71,16 +71,18 @@ public final class Trash implements DirectoryTrash {
   private final Map<Uuid, Set<TrashItem>> byTopic = new LinkedHashMap<>();
   private final ArrayDeque<Eviction> evictions = new ArrayDeque<>();
   private final Map<LogDirectory, Summary> summaries = new LinkedHashMap<>();
-  private final Staging staging = new Staging(this);
+  private final Staging staging;
   private final StrayLogs strays = new StrayLogs(this);
   private long evictionCount;
   private volatile TrashRules rules = TrashRules.NONE;
+  private volatile ClusterTrash cluster = ClusterTrash.NONE;
   private volatile @Nullable RemoteTrash remote;
 
   public Trash(World world, TrashHost host) {
     this.world = world;
     this.disk = world.disk();
     this.host = host;
+    this.staging = new Staging(this, world.clock().nanos());
   }
 
   /// @param directories of a running broker
@@ -95,6 +97,14 @@ public final class Trash implements DirectoryTrash {
 
   public TrashRules rules() {
     return rules;
+  }
+
+  public void surveyWith(ClusterTrash allBrokers) {
+    cluster = allBrokers;
+  }
+
+  public ClusterTrash cluster() {
+    return cluster;
   }
 
   public void tierTo(RemoteTrash store) {
@@ -453,7 +463,7 @@ public final class Trash implements DirectoryTrash {
     }
     // These files go first. They may also be further names of the items' segments.
     boolean deleted = host.deleteDelayed(directory);
-    for (TrashItem item : items(this::isErased)) {
+    for (TrashItem item : items(note -> isErased(note) || staging.isAbandoned(note))) {
       if (item.directory() == directory && !item.isLockedByAnother()) {
         delete(item, true);
         deleted = true;

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param skippedOffsets the number of records that the leader compacted before this replica
 ///   fetched them, plus an upper bound of those that only an evicted item or a lost file had
 /// @param openTransactions whether a deleted log may lack the markers of transactions
+/// @param source the name of the item from which a staged log was linked; otherwise empty
 public record TrashNote(
     TopicIdPartition partition,
     TrashCause cause,
@@ -31,7 +32,8 @@ public record TrashNote(
     long keepBelow,
     SortedMap<Long, Long> removals,
     long skippedOffsets,
-    boolean openTransactions) {
+    boolean openTransactions,
+    String source) {
 
   static final String FILE = "trash-note";
   static final long CLOSED = -1;
@@ -59,7 +61,24 @@ public record TrashNote(
         CLOSED,
         new TreeMap<>(Map.of(nowMs, extent.committed())),
         0,
-        false);
+        false,
+        "");
+  }
+
+  static TrashNote ofStaged(
+      TopicIdPartition partition, long nowMs, LogExtent extent, boolean complete, String source) {
+    return new TrashNote(
+        partition,
+        TrashCause.STAGED,
+        nowMs,
+        TopicPolicy.Definition.UNKNOWN,
+        extent,
+        complete,
+        CLOSED,
+        new TreeMap<>(Map.of(nowMs, extent.committed())),
+        0,
+        false,
+        source);
   }
 
   /// For the whole log of a deleted topic.
@@ -81,7 +100,8 @@ public record TrashNote(
         CLOSED,
         new TreeMap<>(Map.of(nowMs, committed)),
         0,
-        log.producers().firstUnstableOffset() >= 0);
+        log.producers().firstUnstableOffset() >= 0,
+        "");
   }
 
   /// The item has expired, and only waits for its deletion.
@@ -96,7 +116,8 @@ public record TrashNote(
         CLOSED,
         new TreeMap<>(Map.of(ERASED_MS, extent.committed())),
         skippedOffsets,
-        openTransactions);
+        openTransactions,
+        source);
   }
 
   boolean isErased() {
@@ -118,7 +139,8 @@ public record TrashNote(
         nextKeepBelow,
         removals,
         skippedOffsets,
-        openTransactions);
+        openTransactions,
+        source);
   }
 
   TrashNote plusSkippedOffsets(long count) {
@@ -132,7 +154,8 @@ public record TrashNote(
         keepBelow,
         removals,
         skippedOffsets + count,
-        openTransactions);
+        openTransactions,
+        source);
   }
 
   TrashNote shortenedTo(long end) {
@@ -151,7 +174,8 @@ public record TrashNote(
         keepBelow,
         removals,
         skippedOffsets,
-        openTransactions);
+        openTransactions,
+        source);
   }
 
   /// More records were removed, up to `offset`.
@@ -170,7 +194,8 @@ public record TrashNote(
         keepBelow,
         steps,
         skippedOffsets,
-        openTransactions);
+        openTransactions,
+        source);
   }
 
   /// Without the records that were removed before this time. Unchanged if that includes the last
@@ -190,7 +215,8 @@ public record TrashNote(
             keepBelow,
             new TreeMap<>(removals.tailMap(timeMs)),
             skippedOffsets,
-            openTransactions);
+            openTransactions,
+            source);
   }
 
   Map<String, ?> fields() {
@@ -209,6 +235,9 @@ public record TrashNote(
     fields.put("removals", NoteFile.encode(removals));
     fields.put("skipped-offsets", skippedOffsets);
     fields.put("open-transactions", openTransactions);
+    if (!source.isEmpty()) {
+      fields.put("source", source);
+    }
     return fields;
   }
 
@@ -257,6 +286,7 @@ public record TrashNote(
         line.number("keep-below"),
         removals,
         line.number("skipped-offsets"),
-        line.flag("open-transactions"));
+        line.flag("open-transactions"),
+        line.text("source"));
   }
 }

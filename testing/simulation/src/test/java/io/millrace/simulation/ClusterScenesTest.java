@@ -16,6 +16,7 @@ import io.millrace.simulation.scene.ErasureScenes;
 import io.millrace.simulation.scene.FencingScenes;
 import io.millrace.simulation.scene.ForwardingScenes;
 import io.millrace.simulation.scene.GrowthScenes;
+import io.millrace.simulation.scene.InterruptedUndoScenes;
 import io.millrace.simulation.scene.InterventionCostScenes;
 import io.millrace.simulation.scene.IsolatedCoordinatorScenes;
 import io.millrace.simulation.scene.LeaderLeaseScenes;
@@ -164,6 +165,7 @@ class ClusterScenesTest {
         SafeRestoreScenes.class,
         RestoreSourceScenes.class,
         DelayedUndoScenes.class,
+        InterruptedUndoScenes.class,
         TrashTransactionScenes.class);
   }
 

@@ -89,11 +89,20 @@ abstract class TrashCommand extends AdminCommand {
                 entry.resource(),
                 entry.cause(),
                 time(entry.removedMs()),
-                (entry.isGroup() ? "" : Counts.of(entry.offsetCount(), "offset") + " in ")
-                    + Counts.of(entry.partitions().size(), "partition"),
+                contents(entry),
                 entry.expiresMs() == null
                     ? "kept until purged"
                     : "expires " + time(entry.expiresMs())));
+  }
+
+  private static String contents(TrashEntry entry) {
+    String partitions = Counts.of(entry.partitions().size(), "partition");
+    if (entry.isGroup()) {
+      return partitions;
+    }
+    return entry.partitions().isEmpty()
+        ? "only remote records"
+        : Counts.of(entry.offsetCount(), "offset") + " in " + partitions;
   }
 
   private static Instant time(long ms) {

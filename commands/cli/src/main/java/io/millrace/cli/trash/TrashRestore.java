@@ -11,6 +11,7 @@ import io.millrace.cli.command.PlanOutput;
 import io.millrace.toolkit.Console;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -83,16 +84,28 @@ final class TrashRestore extends TrashCommand {
     PlanOutput.print(console, plan.review());
     if (execute) {
       accept.require(plan.review());
-      apply(
-          management,
-          TrashOperations.RESTORE,
-          new TrashOperations.Restore(
-              entry.id(),
-              entry.type(),
-              entry.isGroup() ? null : plan.target(),
-              settings,
-              accept.names()));
+      try {
+        apply(management, TrashOperations.RESTORE, request(plan, plan.groups().size()));
+      } catch (InvalidRequestException e) {
+        // Brokers before 0.8 lack the parameter.
+        if (!String.valueOf(e.getMessage()).contains("Unknown parameter 'min_groups'")) {
+          throw e;
+        }
+        apply(management, TrashOperations.RESTORE, request(plan, null));
+      }
     }
     finish(plan, execute, entry.type() + " " + plan.target() + " restored");
+  }
+
+  private TrashOperations.Restore request(
+      TrashOperations.RestorePlan plan, @Nullable Integer minGroups) {
+    TrashEntry entry = plan.entry();
+    return new TrashOperations.Restore(
+        entry.id(),
+        entry.type(),
+        entry.isGroup() ? null : plan.target(),
+        settings,
+        accept.names(),
+        minGroups);
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.admin.trash;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.Operation;
@@ -61,8 +62,21 @@ public final class TrashOperations {
       @JsonPropertyDescription("The name of the new topic. Default: its former name.")
           @Nullable String as,
       @JsonPropertyDescription("Settings of the new topic, as KEY=VALUE.") List<String> config,
-      List<String> accept)
-      implements Consent {}
+      List<String> accept,
+      @JsonPropertyDescription(
+              "The number of groups in the reviewed plan. The restore is refused if fewer get offsets. Since release 0.8.")
+          @JsonInclude(JsonInclude.Include.NON_NULL)
+          @Nullable Integer minGroups)
+      implements Consent {
+    public Restore(
+        String name,
+        @Nullable String type,
+        @Nullable String as,
+        List<String> config,
+        List<String> accept) {
+      this(name, type, as, config, accept, null);
+    }
+  }
 
   /// @param target the topic to create, or the group
   /// @param groups those that get offsets

@@ -50,6 +50,7 @@ final class TierAssembly {
           settings = settingsOf(now);
           store.limit(settings.uploadRate(), settings.downloadRate());
         });
+    Trash trash = Trash.of(partitions.directories());
     Tiering tiering =
         new Tiering(
             TierHost.of(broker.nodeId(), world, store, scratch, () -> settings),
@@ -57,9 +58,9 @@ final class TierAssembly {
             new LeaderCheck(broker.quorum().controllerChannel(), broker.quorum()::brokerEpoch),
             partitions::table,
             new InternalTopicCreator(new RemoteLogMetadataTopic(), broker)::request,
-            topicId -> Trash.of(partitions.directories()).rules().keepsDeleted(topicId));
+            trash);
     partitions.addPolicySource(new TierPolicy(tiering::remoteLog));
-    Trash.of(partitions.directories()).tierTo(tiering);
+    trash.tierTo(tiering);
     return tiering;
   }
 

@@ -25,11 +25,13 @@ final class Disposal {
   private final Reign reign;
   private final Manifests manifests;
   private final Copies copies;
+  private final TrashedSegments trashed;
 
-  Disposal(Reign reign, Manifests manifests, Copies copies) {
+  Disposal(Reign reign, Manifests manifests, Copies copies, TrashedSegments trashed) {
     this.reign = reign;
     this.manifests = manifests;
     this.copies = copies;
+    this.trashed = trashed;
   }
 
   Duty.@Nullable Task decideDiscard(TierView view) {
@@ -45,7 +47,7 @@ final class Disposal {
         view.isStartSettled()
             && (tiered || view.log().logStartOffset() == view.log().localStartOffset());
     boolean dropsAll = !tiered && allReplicasAreInSync(view);
-    long trashedFrom = view.trashedFrom();
+    long trashedFrom = trashed.keptFrom(view);
     // No upload of this leader is under way now, so one that is neither live nor staged has failed.
     // The newest go first: if tiering is enabled again halfway, the rest has no gap.
     List<RemoteSegment> unused =

@@ -10,6 +10,7 @@ import io.millrace.tiering.read.TierView;
 import io.millrace.tiering.store.EmptyStoreException;
 import io.millrace.tiering.store.NotOwnerException;
 import io.millrace.tiering.store.StoreMetadata;
+import io.millrace.trash.ClusterTrash;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -54,19 +55,25 @@ public final class Leadership {
   /// @param turns shared by the tasks of all partitions
   /// @param compacting shared by their compactions
   public Leadership(
-      Reign reign, RemoteCache cache, Turns turns, Turns compacting, LeaderCheck leader) {
+      Reign reign,
+      RemoteCache cache,
+      Turns turns,
+      Turns compacting,
+      LeaderCheck leader,
+      ClusterTrash trash) {
     this.reign = reign;
     this.turns = turns;
 
     this.gaps = new Gaps(reign, TrashDownload.saver(reign, leader));
     this.compactions = new Compactions(reign, cache, compacting, this::look);
-    this.manifests = new Manifests(reign, gaps, leader);
+    var trashed = new TrashedSegments(reign, trash);
+    this.manifests = new Manifests(reign, gaps, leader, trashed);
     this.audit = new StoreAudit(reign, gaps, manifests);
     this.store = reign.host().store().metadata();
     slots.add(new Slot("find its remote segments", gaps));
     if (!store.isReadOnly()) {
       Copies copies = new Copies(reign);
-      Disposal disposal = new Disposal(reign, manifests, copies);
+      Disposal disposal = new Disposal(reign, manifests, copies, trashed);
       slots.add(new Slot("write its manifest", manifests));
       slots.add(new Slot("discard remote segments", disposal::decideDiscard));
       slots.add(

@@ -34,6 +34,7 @@ final class Manifests implements Duty {
   private final Reign reign;
   private final Gaps gaps;
   private final LeaderCheck leader;
+  private final TrashedSegments trashed;
   private long writtenNanos;
 
   /// The segments that were already discarded when the stored manifest was decided.
@@ -51,10 +52,11 @@ final class Manifests implements Duty {
       List<Chain.Link> links,
       List<RemoteSegment> trimmed) {}
 
-  Manifests(Reign reign, Gaps gaps, LeaderCheck leader) {
+  Manifests(Reign reign, Gaps gaps, LeaderCheck leader, TrashedSegments trashed) {
     this.reign = reign;
     this.gaps = gaps;
     this.leader = leader;
+    this.trashed = trashed;
   }
 
   /// Has the manifest written again.
@@ -97,7 +99,7 @@ final class Manifests implements Duty {
             reign.host().settings().topicDefaults(),
             view.log().logStartOffset(),
             view.chain().links(),
-            view.trimmed());
+            trashed.all(view));
     if (gaps.isManifestDivergent()) {
       return then -> replace(view, now, then);
     }

@@ -5,7 +5,6 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.log.tier.SealedSegment;
 import io.millrace.replication.partition.Partition;
 import io.millrace.tiering.catalog.PartitionSegments;
-import io.millrace.tiering.catalog.RemoteSegment;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -44,22 +43,10 @@ public record TierView(
     return partition.deletions().lowWatermark().logStartOffset() >= log.logStartOffset();
   }
 
-  /// The trash keeps the segments that end above this offset.
+  /// This broker's trash keeps the segments that end above this offset.
   public long trashedFrom() {
     return Objects.requireNonNullElse(
         ask(partition, _ -> partition.tierable().removalListener().keepsRemoteFrom()), 0L);
-  }
-
-  /// The live segments below the log start that the trash keeps.
-  public List<RemoteSegment> trimmed() {
-    if (segments.all().size() == chain.links().size()) {
-      return List.of();
-    }
-    long from = trashedFrom();
-    return segments.all().stream()
-        .filter(
-            it -> it.isLive() && it.endOffset() > from && it.endOffset() <= log.logStartOffset())
-        .toList();
   }
 
   /// A short question about a log.

@@ -253,6 +253,7 @@ final class LocalTrash {
     if (!Topic.isValid(request.target)) {
       throw new InvalidRequestException("Invalid topic name.");
     }
+    trash.staging().onRequest(targetId);
     Attempt attempt =
         attempts.stream().filter(it -> it.id.equals(request.attempt)).findFirst().orElse(null);
     if (attempt == null) {
@@ -337,7 +338,9 @@ final class LocalTrash {
               trash.purge(item);
             }
           }
-          for (Uuid id : staged) {
+          // An interrupted restore has left further copies of these items.
+          for (Uuid id :
+              Stream.concat(staged.stream(), trash.staging().targetsOf(names)).toList()) {
             dropStaged(id);
           }
           return true;

@@ -103,7 +103,7 @@ record PurgeHandler(
     List<String> ids = plan.entries().stream().map(TrashEntry::id).toList();
     return RestoreHandler.exclusively(
         running,
-        ids,
+        plan.entries(),
         () ->
             calls
                 .survey(null)

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves `trash/restore`.
 ///
-/// @param running the ids of the entries that are being restored or purged; thread-safe
+/// @param running the topics and groups whose entries are being restored or purged; thread-safe
 record RestoreHandler(
     BrokerContext broker, TrashCalls calls, ShareStartRestore shares, Set<String> running)
     implements ChangeHandler<Restore, RestorePlan> {
@@ -98,7 +99,20 @@ record RestoreHandler(
       settings.put(parts[0], parts[1]);
     }
     return decide(survey, found, target, settings, Set.of())
-        .thenApply(restore -> describe(context, survey, restore, settings));
+        .thenApply(restore -> {
+          RestorePlan plan = describe(context, survey, restore, settings);
+          requireOffsets(
+              plan.groups().size() >= Objects.requireNonNullElse(request.minGroups(), 0));
+          return plan;
+        });
+  }
+
+  /// Only one broker has a group's offsets, and the new topic cannot get them later.
+  private static void requireOffsets(boolean available) {
+    if (!available) {
+      throw new PolicyViolationException(
+          "The offsets of a group in the plan have become unavailable, so nothing was restored. Start any stopped brokers, and repeat the restore.");
+    }
   }
 
   private CompletableFuture<TopicRestore> decide(
@@ -132,8 +146,7 @@ record RestoreHandler(
       OperationContext context, Survey survey, TopicRestore restore, Map<String, String> settings) {
     Survey.Found found = restore.source();
     String target = restore.target();
-    List<String> groups =
-        restore.offsets().stream().map(SavedOffsets.Offset::group).distinct().sorted().toList();
+    SortedSet<String> groups = restore.groups();
     List<String> permitted =
         groups.stream()
             .filter(group -> context.may(AclOperation.READ, ResourceType.GROUP, group))
@@ -193,7 +206,7 @@ record RestoreHandler(
   public CompletionStage<?> apply(OperationContext context, String id, RestorePlan plan) {
     return exclusively(
         running,
-        List.of(plan.entry().id()),
+        List.of(plan.entry()),
         () ->
             find(
                 context,
@@ -242,6 +255,7 @@ record RestoreHandler(
           restore
               .review()
               .requireAccepted(unusable.isEmpty() ? plan.review().requiredConsent() : List.of());
+          requireOffsets(restore.groups().containsAll(plan.groups()));
           return new RestoreRun(broker, calls, shares, survey, restore, plan).run();
         })
         .thenCompose(outcome ->
@@ -271,15 +285,16 @@ record RestoreHandler(
                     : later));
   }
 
-  /// One broker applies all changes, so a local set is enough.
+  /// One broker applies all changes, so a local set is enough. A topic's entries can share items.
   static CompletableFuture<Void> exclusively(
-      Set<String> running, List<String> entries, Supplier<CompletableFuture<Void>> change) {
-    if (!Collections.disjoint(running, entries)) {
+      Set<String> running, List<TrashEntry> entries, Supplier<CompletableFuture<Void>> change) {
+    List<String> resources = entries.stream().map(TrashEntry::resource).toList();
+    if (!Collections.disjoint(running, resources)) {
       throw new PolicyViolationException(
-          "The entry is being restored or purged. Wait until that ends.");
+          "An entry of this name is being restored or purged. Wait until that ends.");
     }
-    running.addAll(entries);
-    return change.get().whenComplete((_, _) -> entries.forEach(running::remove));
+    running.addAll(resources);
+    return change.get().whenComplete((_, _) -> resources.forEach(running::remove));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.controller.TopicOrigin;
 import io.millrace.network.request.ErrorResponses;
+import io.millrace.runtime.Invariant;
 import io.millrace.spi.BrokerContext;
 import io.millrace.spi.management.KafkaResponses;
 import io.millrace.spi.management.OperationDispatcher;
@@ -101,6 +102,7 @@ final class RestoreRun {
       Survey survey,
       TopicRestore restore,
       TrashOperations.RestorePlan plan) {
+    Invariant.check(restore.groups().containsAll(plan.groups()), "each planned group has offsets");
     this.broker = broker;
     this.calls = calls;
     this.shares = shares;

@@ -285,8 +285,11 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
               + matches.stream().map(it -> it.entry.id()).toList());
     }
     // A client may have created the deleted topic again, and an operator deleted that one to free
-    // the name. So an entry with records comes first.
-    return matches.stream().filter(it -> it.entry.offsetCount() > 0).findFirst().orElse(newest);
+    // the name. So an entry with records comes first. One without copies has only remote records.
+    return matches.stream()
+        .filter(it -> it.entry.offsetCount() > 0 || it.copies.isEmpty())
+        .findFirst()
+        .orElse(newest);
   }
 
   /// By broker, the ids of those entries that would lose records or their group offsets with its

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -256,7 +258,8 @@ record TopicRestore(
     }
     if (image.topics().getTopic(target) != null) {
       return Review.refused(
-          "Topic " + target + " exists. Restore under another name with --as NAME.");
+          "Topic %s exists. Restore under another name with --as NAME. If an interrupted restore has created it, check its records, its number of replicas and its share groups instead."
+              .formatted(target));
     }
     return Topic.isInternal(target) && !target.equals(found.entry().name())
         ? Review.refused(target + " is an internal topic. Choose another name.")
@@ -281,12 +284,22 @@ record TopicRestore(
                       + ".")
               .requiringConsent());
     }
+    if (found.part() == Part.WHOLE
+        && found.topic().isTiered()
+        && partitions.stream().anyMatch(it -> it.copies().isEmpty())) {
+      risks.add(
+          Risk.of(
+              Risk.Kind.LOSES_RECORDS,
+              resource,
+              "A partition without a local copy is shown as empty. It gets its remote records back only if the topic keeps its id, which needs its former name."));
+    }
     if (!survey.isComplete()) {
       risks.add(
           Risk.of(
               Risk.Kind.UNKNOWN,
               resource,
-              survey.unavailable() + " Group offsets that they have saved are not restored."));
+              survey.unavailable()
+                  + " Group offsets that they have saved are not restored, and cannot be added later."));
     }
     if (!target.equals(found.entry().name())) {
       risks.add(
@@ -337,6 +350,13 @@ record TopicRestore(
     PartitionSource source = partitions.get(copy.partition().partition());
     return copy.extent().start() < Math.min(source.start(), copy.extent().end())
         || source.copies().stream().allMatch(it -> it.followsCompactionOf(copy));
+  }
+
+  /// The groups that have offsets.
+  SortedSet<String> groups() {
+    return offsets.stream()
+        .map(SavedOffsets.Offset::group)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// The items of this broker that the new topic replaces.

@@ -82,6 +82,7 @@ public final class TrashFeature implements Feature {
       this.rows = new MetadataRows(broker.quorum().controllerChannel(), broker.dutyLoop());
       this.calls = new TrashCalls(broker, new LocalTrash(broker, history, offsets), retentionMs);
       trash.configure(history);
+      trash.surveyWith(new SurveyedHeads(broker, calls, history));
       if (retentionMs > 0) {
         broker
             .transactions()

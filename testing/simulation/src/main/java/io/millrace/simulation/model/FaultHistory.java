@@ -148,19 +148,6 @@ public final class FaultHistory {
         .orElse(nanos);
   }
 
-  /// Whether the node led the damaged partition at that time, or at any later one.
-  boolean hasLedSince(String cluster, Damage damage) {
-    boolean led = false;
-    for (Leader leader : leaders(cluster)) {
-      if (leader.partition().equals(damage.partition())) {
-        led =
-            leader.node() == damage.node()
-                || (led && propagatedNanos(leader.fromNanos()) > damage.nanos());
-      }
-    }
-    return led;
-  }
-
   /// Whether the cluster may not have recovered from all its faults at this time, or has had one
   /// since.
   public static boolean anyAffects(FaultLog log, long nanos) {

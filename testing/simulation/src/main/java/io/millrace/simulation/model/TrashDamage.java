@@ -37,8 +37,7 @@ final class TrashDamage {
   }
 
   /// Each replica has its own trash, which is never copied again or merged with another. One
-  /// replica may have missed the record, unless its disk had it at the command. Trimmed remote
-  /// segments stay only while a replica with their entry leads, so one damaged leader suffices.
+  /// replica may have missed the record, unless its disk had it at the command.
   boolean destroyed(FinalState end, Write.Item item, List<Removal> removals, String cluster) {
     Write write = item.write();
     Scenario scenario = end.program.scenario();
@@ -60,10 +59,7 @@ final class TrashDamage {
         !reassignedSizes.isEmpty()
             || end.faults.in(cluster).anyMatch(it -> it.kind() == FaultKind.MEMBERSHIP);
     if (end.isTiered(write.topic())
-        && (end.faults.restores(cluster).anyMatch(it -> mayAffectTier(end, it, item))
-            || (removals.stream().anyMatch(it -> !(it.cause() instanceof Removal.Deletion))
-                && damages.stream()
-                    .anyMatch(it -> moved || end.faults.hasLedSince(cluster, it))))) {
+        && end.faults.restores(cluster).anyMatch(it -> mayAffectTier(end, it, item))) {
       return true;
     }
     Set<Integer> damaged = damages.stream().map(Damage::node).collect(Collectors.toSet());

@@ -218,9 +218,19 @@ final class ExcuseMutants {
                 in("linking.sync.UndoneCompactions", "compare").takes("isFormerPrimary", false))
             .caught(5_000_328, Set.of("SwitchesKeepEarlierRecords")),
         Mutant.of(
+                PREFIX + "a move, a new leader deletes the remote segments of a trim",
+                regression("tiered-trim-before-a-move"),
+                in("trash.feature.SurveyedHeads", "keptFrom").returns(Long.MAX_VALUE))
+            .caught(5_000_504, Set.of("RemovedRecordsReturn")),
+        Mutant.of(
+                PREFIX + "a broker's crash, a restore omits the offsets of a planned group",
+                regression("crash-during-a-restore"),
+                in("trash.feature.RestoreHandler", "requireOffsets").isEmpty())
+            .caught(5_006_097, Set.of("Violation")),
+        Mutant.of(
                 PREFIX + "a corrected compaction, a switch hides the records of a failover",
                 regression("corrected-compaction-before-a-failover"),
-                in("linking.sync.EarlierRecords", "formerCompactions").takes("compact", true))
+                in("linking.sync.UndoneCompactions", "turnedOff").takes("compact", true))
             .caught(5_001_882, Set.of("SwitchesKeepEarlierRecords")),
         Mutant.of(
                 PREFIX

@@ -10,12 +10,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations;
+import io.millrace.simulation.tier.TieredWork;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
 /// Other changes happen between a mistake and its undo.
 public final class DelayedUndoScenes {
+  private static final Map<String, String> TIERED =
+      Map.of(
+          "remote.storage.enable",
+          "true",
+          "local.retention.bytes",
+          "1",
+          "file.delete.delay.ms",
+          "100",
+          "min.insync.replicas",
+          "1");
+
   private DelayedUndoScenes() {}
 
   public static void trimsOnDifferentBrokersAreSeparateEntries() {
@@ -63,6 +76,36 @@ public final class DelayedUndoScenes {
 
     trim(c, 15);
     assertThat(risks(c)).noneMatch(it -> it.contains("ends at offset"));
+  }
+
+  public static void aNewLeaderKeepsTrimmedRemoteSegmentsForTheTrashOfAnother() {
+    var c = new TrashCluster(3, TieredWork.SETTINGS, TIERED);
+    List<String> records = trimAndMove(c);
+    c.stop(1);
+    c.run(30);
+    c.startStoppedNodes();
+
+    c.restore("orders", "copy");
+
+    c.expect(COPY, records);
+    c.clusters.await("the trimmed segments are deleted", () -> !hasFirstSegment(c));
+  }
+
+  public static void trimmedRemoteSegmentsExpireWhileTheirBrokerIsDown() {
+    Map<String, String> properties = new TreeMap<>(TieredWork.SETTINGS);
+    properties.put("trash.retention.ms", "60000");
+    var c = new TrashCluster(3, properties, TIERED);
+    trimAndMove(c);
+    c.stop(1);
+    assertThat(hasFirstSegment(c)).isTrue();
+
+    c.run(70);
+
+    assertThat(hasFirstSegment(c)).isFalse();
+  }
+
+  private static boolean hasFirstSegment(TrashCluster c) {
+    return c.objects().stream().anyMatch(it -> it.matches("segments/orders/[^/]+/0/0{20}-.*"));
   }
 
   public static void theListNamesTheBrokerWithTheOnlyCopy() {
