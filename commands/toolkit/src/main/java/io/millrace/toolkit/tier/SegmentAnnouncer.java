@@ -5,6 +5,7 @@ import io.millrace.tiering.catalog.CatalogTopic;
 import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.store.StoreSettings;
 import io.millrace.toolkit.Deadline;
+import io.millrace.toolkit.client.Brokers;
 import io.millrace.toolkit.client.Failures;
 import java.time.Duration;
 import java.util.HashMap;
@@ -79,8 +80,7 @@ public final class SegmentAnnouncer implements AutoCloseable {
 
   /// Brokers create the topic only when they see a tiered topic, and that is too late here.
   private void requireTopic() {
-    int brokers = Failures.await("brokers", admin.describeCluster().nodes()).size();
-    short replicas = wanted.replicasAmong(brokers);
+    short replicas = wanted.replicasAmong(Brokers.registered("brokers", admin).size());
     var created =
         admin
             .createTopics(
