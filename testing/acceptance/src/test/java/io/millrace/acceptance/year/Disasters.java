@@ -118,6 +118,7 @@ final class Disasters {
     awaitOffloaded(lost, tiered, remoteEnds);
     site.clusters().forEach(Cluster::close);
     site.mirror = null;
+    site.mayHaveOrphanedObjects = true;
     site.withdrawn.clear();
     site.applications.abort();
     site.ledger.forgetConsumed(Applications.TOPICS);

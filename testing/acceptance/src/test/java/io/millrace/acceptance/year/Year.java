@@ -90,8 +90,7 @@ final class Year {
       }
       healthy = audit(site, audit, i == length - 1);
     }
-    // A restored cluster does not know the objects of the lost one's trash.
-    if (healthy && site.shape.tiered() && !operations.contains(Operation.LOST_CLUSTER)) {
+    if (healthy && site.shape.tiered() && !site.mayHaveOrphanedObjects) {
       attempt(site, () -> Audit.checkStoreFreed(site));
     }
   }
