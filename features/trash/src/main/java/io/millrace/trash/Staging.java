@@ -22,8 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -48,20 +46,13 @@ public final class Staging implements DirectoryTrash.StagedLogs {
   public record Target(
       TopicIdPartition partition, long start, long end, int markerEpoch, List<Long> committed) {}
 
-  private static final long ABANDONED_NANOS = TimeUnit.MINUTES.toNanos(5);
-
   private final Trash trash;
-  private final long startNanos;
-
-  /// By topic id, the last request of its restore.
-  private final Map<Uuid, Long> requestedNanos = new ConcurrentHashMap<>();
 
   /// Adopted folders whose offsets are only in their notes, and not in the checkpoints yet.
   private final Map<Path, LogDirectory> adopted = new LinkedHashMap<>();
 
-  Staging(Trash trash, long startNanos) {
+  Staging(Trash trash) {
     this.trash = trash;
-    this.startNanos = startNanos;
   }
 
   /// Links an item, the live log that continues it, or both, into a new log.
@@ -212,21 +203,6 @@ public final class Staging implements DirectoryTrash.StagedLogs {
     return trash.items(note -> items.contains(note.source())).stream()
         .map(it -> it.note().partition().topicId())
         .distinct();
-  }
-
-  /// A restore is still waiting for the logs of this topic. Does not block.
-  public void onRequest(Uuid topicId) {
-    long nowNanos = trash.world.clock().nanos();
-    requestedNanos.values().removeIf(it -> nowNanos - it > ABANDONED_NANOS);
-    requestedNanos.put(topicId, nowNanos);
-  }
-
-  /// Whether a full disk may evict a staged log. A restore asks for its logs once more just before
-  /// it creates the topic, and fails if they are gone.
-  boolean isAbandoned(TrashNote note) {
-    long lastNanos = requestedNanos.getOrDefault(note.partition().topicId(), startNanos);
-    return note.cause() == TrashCause.STAGED
-        && trash.world.clock().nanos() - lastNanos > ABANDONED_NANOS;
   }
 
   private @Nullable TrashItem find(TopicIdPartition partition) {

@@ -71,7 +71,7 @@ public final class Trash implements DirectoryTrash {
   private final Map<Uuid, Set<TrashItem>> byTopic = new LinkedHashMap<>();
   private final ArrayDeque<Eviction> evictions = new ArrayDeque<>();
   private final Map<LogDirectory, Summary> summaries = new LinkedHashMap<>();
-  private final Staging staging;
+  private final Staging staging = new Staging(this);
   private final StrayLogs strays = new StrayLogs(this);
   private long evictionCount;
   private volatile TrashRules rules = TrashRules.NONE;
@@ -82,7 +82,6 @@ public final class Trash implements DirectoryTrash {
     this.world = world;
     this.disk = world.disk();
     this.host = host;
-    this.staging = new Staging(this, world.clock().nanos());
   }
 
   /// @param directories of a running broker
@@ -463,7 +462,7 @@ public final class Trash implements DirectoryTrash {
     }
     // These files go first. They may also be further names of the items' segments.
     boolean deleted = host.deleteDelayed(directory);
-    for (TrashItem item : items(note -> isErased(note) || staging.isAbandoned(note))) {
+    for (TrashItem item : items(this::isErased)) {
       if (item.directory() == directory && !item.isLockedByAnother()) {
         delete(item, true);
         deleted = true;

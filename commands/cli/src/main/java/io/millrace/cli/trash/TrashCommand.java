@@ -101,7 +101,7 @@ abstract class TrashCommand extends AdminCommand {
       return partitions;
     }
     return entry.partitions().isEmpty()
-        ? "only remote records"
+        ? "no local copy; any records are remote"
         : Counts.of(entry.offsetCount(), "offset") + " in " + partitions;
   }
 

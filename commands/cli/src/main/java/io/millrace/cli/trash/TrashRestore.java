@@ -84,28 +84,13 @@ final class TrashRestore extends TrashCommand {
     PlanOutput.print(console, plan.review());
     if (execute) {
       accept.require(plan.review());
+      TrashOperations.Restore request = plan.request(settings, accept.names());
       try {
-        apply(management, TrashOperations.RESTORE, request(plan, plan.groups().size()));
+        apply(management, TrashOperations.RESTORE, request);
       } catch (InvalidRequestException e) {
-        // Brokers before 0.8 lack the parameter.
-        if (!String.valueOf(e.getMessage()).contains("Unknown parameter 'min_groups'")) {
-          throw e;
-        }
-        apply(management, TrashOperations.RESTORE, request(plan, null));
+        apply(management, TrashOperations.RESTORE, request.forEarlierRelease(e));
       }
     }
     finish(plan, execute, entry.type() + " " + plan.target() + " restored");
-  }
-
-  private TrashOperations.Restore request(
-      TrashOperations.RestorePlan plan, @Nullable Integer minGroups) {
-    TrashEntry entry = plan.entry();
-    return new TrashOperations.Restore(
-        entry.id(),
-        entry.type(),
-        entry.isGroup() ? null : plan.target(),
-        settings,
-        accept.names(),
-        minGroups);
   }
 }

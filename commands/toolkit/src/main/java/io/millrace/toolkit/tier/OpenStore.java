@@ -172,11 +172,12 @@ public final class OpenStore implements AutoCloseable {
     }
     for (String topic : topics) {
       if (all.stream().noneMatch(each -> isOf(topic, each))) {
+        List<Uuid> deleted = deletedIds(topic);
         throw CommandFailure.failed(
             url + " holds no topic " + topic,
-            deletedId(topic)
-                .map(id -> "it was deleted, and the store still has it under its id " + id)
-                .orElse("`millrace tier verify --quick` lists what it holds"));
+            deleted.isEmpty()
+                ? "`millrace tier verify --quick` lists what it holds"
+                : "it still has deleted topics of that name, which you can name by id: " + deleted);
       }
     }
     return all.stream()
@@ -190,14 +191,15 @@ public final class OpenStore implements AutoCloseable {
         .values();
   }
 
-  /// The id of a deleted topic that the store keeps for the trash.
+  /// The ids of the deleted topics that the store keeps for the trash.
   ///
-  /// @param topic its name or id
-  public Optional<Uuid> deletedId(String topic) {
+  /// @param topic a name or an id
+  public List<Uuid> deletedIds(String topic) {
     return ask(Inventory::deletedPartitions).stream()
         .filter(each -> isOf(topic, each))
         .map(TopicIdPartition::topicId)
-        .findFirst();
+        .distinct()
+        .toList();
   }
 
   private static boolean isOf(String topic, TopicIdPartition partition) {

@@ -253,7 +253,6 @@ final class LocalTrash {
     if (!Topic.isValid(request.target)) {
       throw new InvalidRequestException("Invalid topic name.");
     }
-    trash.staging().onRequest(targetId);
     Attempt attempt =
         attempts.stream().filter(it -> it.id.equals(request.attempt)).findFirst().orElse(null);
     if (attempt == null) {

@@ -285,11 +285,15 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
               + matches.stream().map(it -> it.entry.id()).toList());
     }
     // A client may have created the deleted topic again, and an operator deleted that one to free
-    // the name. So an entry with records comes first. One without copies has only remote records.
+    // the name. So an entry with records comes first.
+    Found best =
+        matches.stream().filter(it -> it.entry.offsetCount() > 0).findFirst().orElse(newest);
+    // A later deletion of the same topic has remote records, even if no broker has a copy.
     return matches.stream()
-        .filter(it -> it.entry.offsetCount() > 0 || it.copies.isEmpty())
+        .takeWhile(it -> !it.equals(best))
+        .filter(it -> it.copies.isEmpty() && it.topicId.equals(best.topicId))
         .findFirst()
-        .orElse(newest);
+        .orElse(best);
   }
 
   /// By broker, the ids of those entries that would lose records or their group offsets with its

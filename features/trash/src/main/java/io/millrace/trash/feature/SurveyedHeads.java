@@ -3,7 +3,7 @@ package io.millrace.trash.feature;
 import io.millrace.spi.BrokerContext;
 import io.millrace.trash.ClusterTrash;
 import io.millrace.trash.TopicPolicy;
-import io.millrace.trash.TrashRules;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,26 +17,28 @@ import org.jspecify.annotations.Nullable;
 final class SurveyedHeads implements ClusterTrash {
   private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// @param starts null if a broker or a disk was unavailable
-  private record Result(long beganNanos, @Nullable Map<TopicIdPartition, Long> starts) {}
+  /// @param unreached see [Survey#unreached]
+  private record Result(
+      long beganNanos, Map<TopicIdPartition, Long> starts, List<Integer> unreached) {}
 
   private final BrokerContext broker;
   private final TrashCalls calls;
-  private final TrashRules rules;
+  private final TopicHistory history;
   private final AtomicBoolean surveying = new AtomicBoolean();
   private volatile @Nullable Result latest;
 
-  SurveyedHeads(BrokerContext broker, TrashCalls calls, TrashRules rules) {
+  SurveyedHeads(BrokerContext broker, TrashCalls calls, TopicHistory history) {
     this.broker = broker;
     this.calls = calls;
-    this.rules = rules;
+    this.history = history;
   }
 
   @Override
   public long keptFrom(TopicIdPartition partition, long beforeNanos) {
     long nowNanos = broker.world().clock().nanos();
-    if (TimeUnit.NANOSECONDS.toMillis(nowNanos - beforeNanos) >= rules.retentionMs()
-        || (rules.policy(partition.topicId()) instanceof TopicPolicy policy && !policy.enabled())) {
+    if (TimeUnit.NANOSECONDS.toMillis(nowNanos - beforeNanos) >= history.retentionMs()
+        || (history.policy(partition.topicId()) instanceof TopicPolicy policy
+            && !policy.enabled())) {
       return Long.MAX_VALUE;
     }
     Result result = latest instanceof Result it && it.beganNanos - beforeNanos >= 0 ? it : null;
@@ -44,20 +46,19 @@ final class SurveyedHeads implements ClusterTrash {
         && surveying.compareAndSet(false, true)) {
       broker.dutyLoop().execute(() -> survey(nowNanos));
     }
-    return result == null || result.starts == null
-        ? 0
-        : result.starts.getOrDefault(partition, Long.MAX_VALUE);
+    return result != null
+            && result.unreached.stream()
+                .allMatch(id -> history.missed.awaitsPurge(id, partition.topicId()))
+        ? result.starts.getOrDefault(partition, Long.MAX_VALUE)
+        : 0;
   }
 
   private void survey(long beganNanos) {
     var _ =
         calls
             .survey(null)
-            .whenComplete((survey, failure) -> {
-              boolean isComplete = failure == null && survey.unreached().isEmpty();
-              latest = new Result(beganNanos, isComplete ? starts(survey) : null);
-              surveying.set(false);
-            });
+            .thenAccept(it -> latest = new Result(beganNanos, starts(it), it.unreached()))
+            .whenComplete((_, _) -> surveying.set(false));
   }
 
   private static Map<TopicIdPartition, Long> starts(Survey survey) {

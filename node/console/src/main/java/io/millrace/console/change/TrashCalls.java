@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -114,15 +115,12 @@ public record TrashCalls(NodeView node, boolean masked) {
             renamed && masked ? "console.masks may not cover the new name. Use the command." : null)
         .reviewed(plan.review())
         .with(_ -> {
-          apply(
-              visitor,
-              TrashOperations.RESTORE,
-              new TrashOperations.Restore(
-                  entry.id(),
-                  entry.type(),
-                  entry.isGroup() ? null : plan.target(),
-                  List.of(),
-                  plan.review().requiredConsent()));
+          var restore = plan.request(List.of(), plan.review().requiredConsent());
+          try {
+            apply(visitor, TrashOperations.RESTORE, restore);
+          } catch (InvalidRequestException e) {
+            apply(visitor, TrashOperations.RESTORE, restore.forEarlierRelease(e));
+          }
           return new Plan.Done("Restored " + entry.type() + " " + plan.target() + ".", null);
         });
   }

@@ -104,6 +104,19 @@ public final class DelayedUndoScenes {
     assertThat(hasFirstSegment(c)).isFalse();
   }
 
+  public static void aPurgeErasesTrimmedRemoteSegmentsWhileABrokerIsDown() {
+    var c = new TrashCluster(3, TieredWork.SETTINGS, TIERED);
+    trimAndMove(c);
+    c.stop(3);
+    c.run(20);
+    assertThat(hasFirstSegment(c)).isTrue();
+
+    c.purge("orders", "unknown");
+    c.run(20);
+
+    assertThat(hasFirstSegment(c)).isFalse();
+  }
+
   private static boolean hasFirstSegment(TrashCluster c) {
     return c.objects().stream().anyMatch(it -> it.matches("segments/orders/[^/]+/0/0{20}-.*"));
   }

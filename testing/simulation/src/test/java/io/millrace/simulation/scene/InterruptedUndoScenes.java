@@ -14,7 +14,6 @@ import io.millrace.admin.recovery.BackupItem;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.trash.TrashOperations;
 import io.millrace.simulation.cluster.SimulatedNode;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -67,18 +66,6 @@ public final class InterruptedUndoScenes {
     c.run(5);
 
     c.expect(COPY, records);
-    assertThat(c.files(STAGED)).isEmpty();
-  }
-
-  public static void aFullDiskEvictsTheCopiesOfAnAbandonedRestoreWithDefaultTimers() {
-    var c = new TrashCluster(1, Map.of(), Map.of());
-    interruptRestore(c);
-    long used = c.disk().totalBytes(Path.of("/")) - c.disk().usableBytes(Path.of("/"));
-    c.disk().faults().capacity(used * 21 / 20);
-
-    c.run(60);
-    assertThat(c.files(STAGED)).isNotEmpty();
-    c.run(250);
     assertThat(c.files(STAGED)).isEmpty();
   }
 
