@@ -112,10 +112,10 @@ final class BackupVerify implements Callable<Integer> {
   }
 
   private static String describeMissing(OpenStore store, BackupItem.Topic topic) {
-    return !store.deletedIds(topic.id()).isEmpty()
-        ? "%s was deleted after the backup, and is still in the store: millrace tier restore %s brings it back"
-            .formatted(topic.describe(), topic.id())
-        : topic.describe() + " is not in the store: it was deleted, or has lost all its objects";
+    return store.deletedIds(topic.id()).isEmpty()
+        ? topic.describe() + " is not in the store: it was deleted, or has lost all its objects"
+        : "%s was deleted after the backup, and is still in the store: millrace tier restore %s brings it back"
+            .formatted(topic.describe(), topic.id());
   }
 
   private void report(Backup backup, List<String> stored) {
