@@ -2,11 +2,14 @@ package io.millrace.acceptance.year;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
@@ -116,6 +119,10 @@ final class Disasters {
     List<String> before = definitions(lost);
     lost.run("backup create");
     awaitOffloaded(lost, tiered, remoteEnds);
+    boolean deleted = site.random.nextBoolean();
+    if (deleted) {
+      deleteTieredTopic(site);
+    }
     site.clusters().forEach(Cluster::close);
     site.mirror = null;
     site.mayHaveOrphanedObjects = true;
@@ -137,9 +144,14 @@ final class Disasters {
     cluster.resume();
     cluster.awaitHealthy();
     runbook.with("server.properties", cluster.brokers().getFirst().properties());
+    String[] consent = {};
+    if (deleted) {
+      restoreDeletedTopic(site, runbook);
+      consent = new String[] {"--accept", "exposes-data,loses-records"};
+    }
     runbook.runOffline("backup verify");
     assertThat(runbook.run("backup restore")).contains("not tiered");
-    runbook.runRepeatable("backup restore -c server.properties --execute");
+    runbook.runRepeatable("backup restore -c server.properties --execute", consent);
     Wait.until("the definitions are restored", () -> definitions(cluster), before::equals);
     if (!site.shape.passwords()) {
       Setup.addCredentials(site, cluster);
@@ -156,6 +168,25 @@ final class Disasters {
     var ends = cluster.offsets(Applications.TOPICS, OffsetSpec.latest());
     site.committed.replaceAll((partition, offset) -> Math.min(offset, ends.get(partition)));
     Audit.compare(site, tiered);
+  }
+
+  /// Waits until the store has marked it as deleted.
+  private static void deleteTieredTopic(Site site) {
+    site.applications.finish();
+    site.primary.run("topic delete %s --accept loses-records", Applications.ORDERS);
+    Path manifests = site.directory.resolve("store/manifests/" + Applications.ORDERS);
+    Wait.until(
+        "the store marks the deletion",
+        () -> Suite.walk(manifests).anyMatch(it -> it.toString().endsWith(".trashed")));
+  }
+
+  /// Runs the command that `backup verify` advises.
+  private static void restoreDeletedTopic(Site site, Runbook runbook) {
+    String report = site.run(runbook.command("backup verify"), "").out();
+    Matcher advice = Pattern.compile("millrace (tier restore \\S+)").matcher(report);
+    assertThat(advice.find()).as(report).isTrue();
+    Path properties = site.primary.brokers().getFirst().properties();
+    site.primary.run("%s -c %s --execute", advice.group(1), properties);
   }
 
   /// Waits until each partition's local log begins later than before, and returns those offsets.
