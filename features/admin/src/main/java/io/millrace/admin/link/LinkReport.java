@@ -1,5 +1,6 @@
 package io.millrace.admin.link;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,8 +61,8 @@ public record LinkReport(
   /// @param unreadableOffsets the number given up with missing or damaged remote segments
   /// @param compactedOffsets the number of diverged offsets that compaction had emptied
   /// @param uncertain whether a trim or compaction has made it unknown which records diverged
-  /// @param ownWrites whether the cluster had mirrored none of `recordsByLeaderEpoch`; false from
-  ///   an earlier release
+  /// @param ownWrites whether the cluster had mirrored none of `recordsByLeaderEpoch`; omitted if
+  ///   false, and by earlier releases
   public record SavedTail(
       String clusterId,
       String topic,
@@ -78,7 +79,7 @@ public record LinkReport(
       long unreadableOffsets,
       long compactedOffsets,
       boolean uncertain,
-      boolean ownWrites) {}
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ownWrites) {}
 
   /// The part of one cluster.
   public static LinkReport of(
