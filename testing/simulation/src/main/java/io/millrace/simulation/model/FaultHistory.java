@@ -148,6 +148,19 @@ public final class FaultHistory {
         .orElse(nanos);
   }
 
+  /// Whether the node may have taken itself for the leader of the damaged partition at that time.
+  boolean ledAt(String cluster, Damage damage) {
+    boolean led = false;
+    for (Leader leader : leaders(cluster)) {
+      if (leader.partition().equals(damage.partition()) && leader.fromNanos() <= damage.nanos()) {
+        led =
+            leader.node() == damage.node()
+                || (led && propagatedNanos(leader.fromNanos()) > damage.nanos());
+      }
+    }
+    return led;
+  }
+
   /// Whether the cluster may not have recovered from all its faults at this time, or has had one
   /// since.
   public static boolean anyAffects(FaultLog log, long nanos) {

@@ -37,7 +37,8 @@ final class TrashDamage {
   }
 
   /// Each replica has its own trash, which is never copied again or merged with another. One
-  /// replica may have missed the record, unless its disk had it at the command.
+  /// replica may have missed the record, unless its disk had it at the command. A leader deletes
+  /// the remote segments of its own trims with its entry, so damage while it leads suffices.
   boolean destroyed(FinalState end, Write.Item item, List<Removal> removals, String cluster) {
     Write write = item.write();
     Scenario scenario = end.program.scenario();
@@ -59,7 +60,9 @@ final class TrashDamage {
         !reassignedSizes.isEmpty()
             || end.faults.in(cluster).anyMatch(it -> it.kind() == FaultKind.MEMBERSHIP);
     if (end.isTiered(write.topic())
-        && end.faults.restores(cluster).anyMatch(it -> mayAffectTier(end, it, item))) {
+        && (end.faults.restores(cluster).anyMatch(it -> mayAffectTier(end, it, item))
+            || (removals.stream().anyMatch(it -> !(it.cause() instanceof Removal.Deletion))
+                && damages.stream().anyMatch(it -> end.faults.ledAt(cluster, it))))) {
       return true;
     }
     Set<Integer> damaged = damages.stream().map(Damage::node).collect(Collectors.toSet());

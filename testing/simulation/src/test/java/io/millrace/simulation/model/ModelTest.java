@@ -246,7 +246,7 @@ class ModelTest {
   }
 
   @Test
-  void oneFullDiskExcusesOnlyTieredRecordsThatWereTrimmedBeforeItsNodeLed() {
+  void oneFullDiskExcusesOnlyTieredRecordsThatItsNodeHasTrimmedAsTheLeader() {
     var history = new History("single", "remote.storage.enable=true", "idempotent");
     history.elect(1);
     history.elect(0);
@@ -259,8 +259,11 @@ class ModelTest {
     history.damage(FaultKind.DISK_FULL, 1, 0);
     assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST, log(later, later)));
 
+    history.idle(1);
     history.elect(1);
-    history.elect(0);
+    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST, log(later, later)));
+
+    history.damage(FaultKind.DISK_FULL, 1, 0);
     assertThat(history.judgeTrash(EMPTY_EAST, log(later, later)))
         .isEqualTo(Map.of("RESTORED", 1L, "TRASH_DESTROYED", 1L));
     assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
