@@ -37,7 +37,7 @@ class PackagesTest {
                 .run()
                 .expectSuccess()
                 .out())
-        .contains("0.8.0")
+        .contains("0.9.0")
         .containsPattern(
             Files.exists(BUILT.resolve("../../../.git")) ? "commit [0-9a-f]{8}" : "commit ");
   }
