@@ -245,7 +245,7 @@ final class LogAppender {
         lastOffset,
         logAppendTimeMs,
         log.offsets.start(),
-        progress.unflushedMessages() >= config.flushMessages());
+        config.syncsBeforeAck() || progress.unflushedMessages() >= config.flushMessages());
   }
 
   private void append(Segment segment, ByteBuffer bytes, int position, int length)

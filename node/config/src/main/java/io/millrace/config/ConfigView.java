@@ -76,7 +76,7 @@ public final class ConfigView implements ImageListener {
 
   /// The effective settings of a topic's logs as of the latest image.
   public LogConfig logConfig(String topic) {
-    return current.logConfig(stored(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
+    return current.logConfig(topic, stored(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
   }
 
   /// What is set for a resource as of the latest image, as stored.

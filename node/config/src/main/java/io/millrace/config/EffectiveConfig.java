@@ -2,6 +2,7 @@ package io.millrace.config;
 
 import io.millrace.log.compact.CompactorSettings;
 import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.config.AddedTopicSettings;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -39,7 +40,11 @@ public final class EffectiveConfig {
     this.brokerProperties = brokerProperties;
     this.values = values;
     this.topicDefaults = topicDefaultsAsText(values);
-    this.logDefaults = LogConfig.of(topicDefaults);
+    this.logDefaults =
+        LogConfig.of(topicDefaults)
+            .with(
+                LogConfig.WRITE_CACHING,
+                values.originals().getOrDefault(LogConfig.WRITE_CACHING, false));
     this.compactor = ModuleSettings.compactor(values);
     this.fetchMaxBytes = values.getInt("fetch.max.bytes");
   }
@@ -132,13 +137,13 @@ public final class EffectiveConfig {
   /// The settings of a topic's logs.
   ///
   /// @param topicProperties what is set for the topic, as stored
-  public LogConfig logConfig(Properties topicProperties) {
-    if (topicProperties.isEmpty()) {
-      return logDefaults;
-    }
+  public LogConfig logConfig(String topic, Properties topicProperties) {
     Map<String, String> overrides = new HashMap<>();
     topicProperties.forEach((key, value) -> overrides.put(key.toString(), value.toString()));
-    return logDefaults.with(overrides);
+    if (AddedTopicSettings.alwaysSyncs(topic)) {
+      overrides.put(LogConfig.WRITE_CACHING, "false");
+    }
+    return overrides.isEmpty() ? logDefaults : logDefaults.with(overrides);
   }
 
   private static Map<String, String> topicDefaultsAsText(KafkaValues values) {

@@ -137,12 +137,12 @@ public final class ModuleSettings {
   /// For the partitions of one topic.
   ///
   /// @param topic what is set for the topic, as stored
-  public static TopicSettings topic(EffectiveConfig config, Properties topic) {
+  public static TopicSettings topic(EffectiveConfig config, String name, Properties topic) {
     String unclean = topic.getProperty(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
     String minIsr = topic.getProperty(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
     int nodeId = config.values().nodeId();
     return new TopicSettings(
-        config.logConfig(topic),
+        config.logConfig(name, topic),
         minIsr != null
             ? Integer.parseInt(minIsr)
             : config.values().getInt(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG),

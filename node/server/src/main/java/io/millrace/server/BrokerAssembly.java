@@ -144,6 +144,7 @@ final class BrokerAssembly {
             (image, topic) ->
                 ModuleSettings.topic(
                     configs.current(),
+                    topic,
                     image
                         .configs()
                         .configProperties(new ConfigResource(ConfigResource.Type.TOPIC, topic))),

@@ -65,7 +65,7 @@ public sealed interface AppendOutcome {
       return logStartOffset;
     }
 
-    /// Whether `flush.messages` asks for a flush now.
+    /// Whether an acknowledgement or `flush.messages` asks for a flush now.
     public boolean flushDue() {
       return flushDue;
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param segmentIndexBytes most bytes of one index file
 /// @param retentionBytes -1 for no bound
 /// @param retentionMs -1 for no bound
+/// @param writeCaching whether `acks=all` is acknowledged from the page cache
 /// @param maxDecompressedRecordBytes limits each record of a compressed batch
 /// @param compression codec that stored batches must have, null to keep the producer's
 /// @param compact whether `cleanup.policy` names `compact`
@@ -30,6 +31,7 @@ public record LogConfig(
     long fileDeleteDelayMs,
     long flushMessages,
     long flushMs,
+    boolean writeCaching,
     int maxMessageBytes,
     int maxDecompressedRecordBytes,
     TimestampType timestampType,
@@ -41,7 +43,10 @@ public record LogConfig(
     CompactionConfig compaction,
     TierConfig tier) {
 
-  /// Kafka's defaults.
+  /// The setting that opts out of syncing before the acknowledgement. Kafka does not have it.
+  public static final String WRITE_CACHING = "write.caching";
+
+  /// Kafka's defaults, without write caching.
   public static final LogConfig DEFAULTS =
       new LogConfig(
           1 << 30,
@@ -54,6 +59,7 @@ public record LogConfig(
           60_000,
           Long.MAX_VALUE,
           Long.MAX_VALUE,
+          false,
           1_048_588,
           Integer.MAX_VALUE - 8,
           TimestampType.CREATE_TIME,
@@ -131,8 +137,13 @@ public record LogConfig(
             String.valueOf(localRetentionBytes())));
   }
 
-  /// Whether nothing is acknowledged before it is synced.
+  /// Whether a replica syncs records before they count towards the high watermark.
   public boolean syncsBeforeAck() {
+    return !writeCaching || flushesEachAppend();
+  }
+
+  /// Whether `acks=1` waits for the sync too, as it does in Kafka with `flush.messages=1`.
+  public boolean flushesEachAppend() {
     return flushMessages <= 1;
   }
 
@@ -151,6 +162,7 @@ public record LogConfig(
         v.number(TopicConfig.FILE_DELETE_DELAY_MS_CONFIG, fileDeleteDelayMs),
         v.number(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, flushMessages),
         v.number(TopicConfig.FLUSH_MS_CONFIG, flushMs),
+        v.flag(WRITE_CACHING, writeCaching),
         v.integer(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, maxMessageBytes),
         v.integer(TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG, maxDecompressedRecordBytes),
         settings.containsKey(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG)

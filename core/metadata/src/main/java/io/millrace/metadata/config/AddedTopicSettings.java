@@ -1,9 +1,11 @@
 package io.millrace.metadata.config;
 
+import io.millrace.log.config.LogConfig;
 import java.util.Collections;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.internals.Topic;
 
 /// The topic settings that Kafka lacks. Each of [#KEYS] is also a broker setting of the same name,
 /// static or cluster-wide, which gives the default for all topics.
@@ -39,6 +41,14 @@ public final class AddedTopicSettings {
         null,
         ConfigDef.Importance.MEDIUM,
         "Whether removed records are kept in the trash.");
+    all.defineInternal(
+        LogConfig.WRITE_CACHING,
+        ConfigDef.Type.BOOLEAN,
+        false,
+        null,
+        ConfigDef.Importance.HIGH,
+        "Whether records are acknowledged before they are synced to disk, as in Kafka. A power"
+            + " failure of all replicas can then lose them.");
     return all;
   }
 
@@ -58,6 +68,22 @@ public final class AddedTopicSettings {
         }
       }
     });
+  }
+
+  /// As [#validate(Map)], for the settings of one topic.
+  public static void validate(String topic, Map<String, String> settings) {
+    validate(settings);
+    String caching = settings.getOrDefault(LogConfig.WRITE_CACHING, "");
+    if (alwaysSyncs(topic) && Boolean.parseBoolean(caching.trim())) {
+      throw new ConfigException(
+          topic + " is always synced, so that a power failure leaves no transaction hanging");
+    }
+  }
+
+  /// Whether a topic ignores `write.caching`. A transaction that its coordinator has forgotten
+  /// would block the consumers of its partitions.
+  public static boolean alwaysSyncs(String topic) {
+    return topic.equals(Topic.TRANSACTION_STATE_TOPIC_NAME);
   }
 
   public static boolean requiresConsent(Map<String, String> settings) {

@@ -31,7 +31,8 @@ public enum Capability {
   COMPACTED_MEMBERS("0.6", "Compacting the member records of groups", Nodes.BROKERS),
   REASSIGNMENT_THROTTLES("0.5", ReassignmentThrottles.KEY),
   DYNAMIC_BALANCER("0.7", "Setting balancer.mode at run time", Nodes.CONTROLLERS),
-  DISK_REPORTS("0.8", "Reporting disk usage in heartbeats", Nodes.BROKERS);
+  DISK_REPORTS("0.8", "Reporting disk usage in heartbeats", Nodes.BROKERS),
+  SYNCED_WRITES("0.9", "Syncing before the acknowledgement by default", Nodes.BROKERS);
 
   private enum Nodes {
     ALL,

@@ -102,7 +102,7 @@ final class ConfigurationRules implements ConfigurationValidator {
         checkTopicName(resource.name());
         Map<String, String> judged = withoutNulls(newConfigs, "topic");
         OutdatedSettings.of(existingConfigs).forEach(judged::remove);
-        AddedTopicSettings.validate(judged);
+        AddedTopicSettings.validate(resource.name(), judged);
         checkCapabilities(newConfigs, existingConfigs);
         judged.keySet().removeAll(AddedTopicSettings.TOPIC_KEYS.keySet());
         if (remoteStorage) {

@@ -490,9 +490,9 @@ final class Replica {
 
   /// The offset up to which `acks=1` writes are acknowledged.
   long acksOneEnd() {
-    return role instanceof LeaderReplica leader
-        ? Math.min(acknowledgedEnd(), leader.successorsEnd())
-        : acknowledgedEnd();
+    long end =
+        Math.min(heldAt, log.config().flushesEachAppend() ? log.durableEnd() : offsets.end());
+    return role instanceof LeaderReplica leader ? Math.min(end, leader.successorsEnd()) : end;
   }
 
   /// Acknowledges nothing beyond `offset` until [#releaseAcknowledgements].

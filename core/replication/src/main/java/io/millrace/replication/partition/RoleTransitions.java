@@ -133,6 +133,10 @@ public final class RoleTransitions {
       replica.failForbiddenAcks();
       replica.configure(settings);
       replica.log().updateConfig(settings.log());
+      if (replica.acknowledgedEnd() < replica.log().logEndOffset()) {
+        // Turning write caching off covers the earlier writes too.
+        effects.flush();
+      }
       replica.markProgress();
       replica.advance(effects);
     });

@@ -1,5 +1,7 @@
 package io.millrace.server.api.config;
 
+import static io.millrace.log.config.LogConfig.WRITE_CACHING;
+
 import io.millrace.config.ConfigView;
 import io.millrace.config.EffectiveConfig;
 import io.millrace.metadata.config.AddedTopicSettings;
@@ -128,6 +130,9 @@ public record DescribeConfigsHandler(
         values.putAll(outdated);
         for (String key : AddedTopicSettings.KEYS.keySet()) {
           values.computeIfAbsent(key, brokerProperties::get);
+        }
+        if (AddedTopicSettings.alwaysSyncs(name)) {
+          values.remove(WRITE_CACHING);
         }
         yield result(resource, values, (key, value) -> entries.topic(config, stored, key, value));
       }
