@@ -8,6 +8,7 @@ import io.millrace.peer.ListedOffset;
 import io.millrace.peer.NoResponseException;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.PartitionQuery;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,8 +40,7 @@ public record LatestOffsets(Partitions local, BrokerClient brokers, Supplier<Met
     List<TopicPartition> remote = new ArrayList<>();
     for (TopicPartition id : partitions) {
       if (local.table().partition(id) instanceof Partition partition && partition.isLeader()) {
-        results.put(
-            id, completedFuture(new OffsetResponse(partition.highWatermark(), Errors.NONE)));
+        results.put(id, completedFuture(response(partition.query(-1, (_, _) -> {}))));
       } else {
         remote.add(id);
       }
@@ -51,6 +51,13 @@ public record LatestOffsets(Partitions local, BrokerClient brokers, Supplier<Met
     remote.forEach(id ->
         results.put(id, listed.thenApply(all -> response(Objects.requireNonNull(all.get(id))))));
     return results;
+  }
+
+  /// As ListOffsets: a new leader does not know the committed end yet (KIP-207).
+  private static OffsetResponse response(PartitionQuery query) {
+    boolean known = query.highWatermark() >= query.leaderEpochStart();
+    return new OffsetResponse(
+        query.highWatermark(), known ? query.error() : Errors.OFFSET_NOT_AVAILABLE);
   }
 
   private static OffsetResponse response(ListedOffset listed) {

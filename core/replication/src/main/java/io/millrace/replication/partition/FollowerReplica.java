@@ -13,16 +13,16 @@ import java.nio.ByteBuffer;
 /// Its fetch offset is its acknowledgement. Where the start has found something corrupt, it
 /// therefore fetches from there, writes what comes over it, and goes on at its log's end when
 /// nothing is corrupt any more; what lies between was acknowledged by a former process, which does
-/// not count. Where the topic asks for fsync it acknowledges only the part of its log that is
-/// synced. So it is with its log start: it acknowledges deletions.
+/// not count. Without write caching, it acknowledges only the part of its log that is synced. So it
+/// is with its log start: it acknowledges deletions.
 final class FollowerReplica implements ReplicaRole {
 
   private final Replica replica;
   private final int leaderEpoch;
   private final int leader;
 
-  /// As it said last.
-  private long leaderHighWatermark;
+  /// As it said last; -1 before its first response.
+  private long leaderHighWatermark = -1;
 
   FollowerReplica(Replica replica) {
     this.replica = replica;
@@ -38,6 +38,16 @@ final class FollowerReplica implements ReplicaRole {
   @Override
   public String describe() {
     return "follower of broker " + leader;
+  }
+
+  @Override
+  public long possibleHighWatermark() {
+    return leaderHighWatermark >= 0 ? leaderHighWatermark : replica.offsets().end();
+  }
+
+  /// Whether records may have been committed of which this replica knows nothing.
+  boolean isUninformed() {
+    return leaderHighWatermark < 0 && !replica.state().isInSync(replica.brokerId());
   }
 
   FollowerPosition.Readiness position(FollowerPosition into) {

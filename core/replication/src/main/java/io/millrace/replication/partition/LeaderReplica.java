@@ -63,6 +63,11 @@ sealed class LeaderReplica implements ReplicaRole permits MirrorLeader {
     return "leader";
   }
 
+  @Override
+  public long possibleHighWatermark() {
+    return epochStart;
+  }
+
   /// Whether DeleteRecords may raise the log start.
   boolean allowsTrim() {
     return replica.log().config().allowsTrim();

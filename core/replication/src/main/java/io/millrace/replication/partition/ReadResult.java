@@ -18,6 +18,7 @@ public final class ReadResult {
   long progress;
   long highWatermark;
   long lastStableOffset;
+  long possibleHighWatermark = -1;
   long logStartOffset;
   @Nullable EpochEnd diverging;
   @Nullable List<AbortedTransaction> aborted;
@@ -43,6 +44,7 @@ public final class ReadResult {
     progress = -1;
     highWatermark = -1;
     lastStableOffset = -1;
+    possibleHighWatermark = -1;
     logStartOffset = -1;
     diverging = null;
     aborted = null;
@@ -143,6 +145,18 @@ public final class ReadResult {
 
   public long lastStableOffset() {
     return lastStableOffset;
+  }
+
+  /// The high watermark for the response. A consumer takes it for the end of the partition, so it
+  /// is never below an acknowledged record. While a new leader confirms the records of earlier
+  /// epochs, it therefore lies above the records that can be read.
+  public long reportedHighWatermark() {
+    return Math.max(highWatermark, possibleHighWatermark);
+  }
+
+  /// The same for a `read_committed` consumer.
+  public long reportedStableOffset() {
+    return highWatermark < possibleHighWatermark ? possibleHighWatermark : lastStableOffset;
   }
 
   public long logStartOffset() {

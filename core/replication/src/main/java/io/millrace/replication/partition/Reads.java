@@ -58,6 +58,7 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
       }
       if (request.replicaId < 0) {
         replica.followerFrames().applyHighWatermark();
+        result.possibleHighWatermark = replica.role().possibleHighWatermark();
       }
       result.progress = replica.progress();
       result.highWatermark = replica.highWatermark();
@@ -132,7 +133,11 @@ final class Reads implements LogRead.Cases<ReadResult, Errors> {
           ? Errors.UNKNOWN_LEADER_EPOCH
           : Errors.NOT_LEADER_OR_FOLLOWER;
     }
-    return error == Errors.NONE && request.fetchOffset >= readLimit(request)
+    boolean uninformed =
+        request.replicaId < 0
+            && replica.role() instanceof FollowerReplica follower
+            && follower.isUninformed();
+    return error == Errors.NONE && (uninformed || request.fetchOffset >= readLimit(request))
         ? Errors.NOT_LEADER_OR_FOLLOWER
         : error;
   }

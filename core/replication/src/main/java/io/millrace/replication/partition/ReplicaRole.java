@@ -9,6 +9,10 @@ sealed interface ReplicaRole permits LeaderReplica, FollowerReplica, ReplicaRole
   /// The role in words, for logs.
   String describe();
 
+  /// An offset that the high watermark may have reached before this role began, or elsewhere. A
+  /// restart or an election leaves this replica's own behind.
+  long possibleHighWatermark();
+
   /// Neither leads nor follows: nobody leads, or the metadata has not spoken yet, or the replica is
   /// leaving.
   enum None implements ReplicaRole {
@@ -22,6 +26,11 @@ sealed interface ReplicaRole permits LeaderReplica, FollowerReplica, ReplicaRole
     @Override
     public String describe() {
       return "idle";
+    }
+
+    @Override
+    public long possibleHighWatermark() {
+      return -1;
     }
   }
 }

@@ -276,7 +276,7 @@ final class FetchEncoder {
     ReadResult result = partition.result();
     ByteBuffer head = out.reserve(partitionHeadSize(result));
     head.putInt(partition.key().index()).putShort(error(result).code());
-    head.putLong(result.highWatermark()).putLong(result.lastStableOffset());
+    head.putLong(result.reportedHighWatermark()).putLong(result.reportedStableOffset());
     if (version >= 5) {
       head.putLong(result.logStartOffset());
     }
