@@ -166,7 +166,7 @@ final class BackgroundFlush {
   }
 
   private boolean canShareSync(int logs) {
-    return world.disk().volumeToSync(directory.path(), files(logs)) != null;
+    return FlushRound.canShareSync(world, directory, logs);
   }
 
   private boolean isInSlot(LogEntry entry) {
@@ -187,11 +187,6 @@ final class BackgroundFlush {
     } else {
       done.run();
     }
-  }
-
-  /// As if each log synced its segment and two indexes, since each does sooner or later.
-  private static int files(int logs) {
-    return 3 * logs;
   }
 
   /// The flushes of one slot.
@@ -227,7 +222,7 @@ final class BackgroundFlush {
               logs.keySet(),
               entry -> Objects.requireNonNull(logs.get(entry)).full(),
               _ -> then.run())
-          .run(files(logs.size()));
+          .run(FlushRound.files(logs.size()));
     }
   }
 

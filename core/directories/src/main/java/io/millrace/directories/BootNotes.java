@@ -23,11 +23,11 @@ import org.slf4j.LoggerFactory;
 /// Keeps the [BootNote]s of a node's directories true while the node runs, so that its next start
 /// knows whether it lost anything that it had promised.
 ///
-/// Where every log syncs before it acknowledges (`flush.messages=1`), not even a power failure
-/// takes something, and the notes say so. That word is given for the node as a whole and for the
-/// life of the process: it is withdrawn, durably, before the first log is written that does not
-/// sync, and a node that has withdrawn it has to stop cleanly once, which syncs everything, before
-/// it gives it again.
+/// Where every log syncs before it acknowledges, as by default, not even a power failure takes
+/// something, and the notes say so. That word is given for the node as a whole and for the life of
+/// the process: it is withdrawn, durably, before the first log is written that does not sync, and a
+/// node that has withdrawn it has to stop cleanly once, which syncs everything, before it gives it
+/// again.
 ///
 /// A monitor. Methods block for the disk.
 public final class BootNotes {

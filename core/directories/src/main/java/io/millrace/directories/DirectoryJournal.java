@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Group commit over all logs of one directory, through its [Journal].
 ///
 /// A thread of its own copies what the waiting logs lack, syncs once, and ends their waits. There
-/// is no timer: what is appended during a sync is the next group. Thread and file are made when the
-/// first log asks. A log that the journal cannot take syncs its segment instead (J8).
+/// is no timer: what is appended during a sync is the next group. Thread and file are made with the
+/// first log that syncs. A log that the journal cannot take syncs its segment instead (J8).
 ///
 /// When half of the ring is used, a worker syncs the segments behind it, and that part is trimmed.
 final class DirectoryJournal {
@@ -168,10 +168,15 @@ final class DirectoryJournal {
   }
 
   /// All logs are open. The entries of the last process are voided before any log is used, since
-  /// the deletion of its claim may not be durable. Blocks.
+  /// the deletion of its claim may not be durable. The new journal is ready before the broker
+  /// serves. Blocks.
   void onLoaded() throws IOException {
     Journal.empty(world.disk(), directory.path());
     replayed = true;
+    if (owner.entriesIn(directory).stream().anyMatch(it -> it.hosted.log().awaitsSyncs())) {
+      startLoop();
+      run(this::create);
+    }
   }
 
   /// All logs that were opened are closed (J7). A node that stops during its start keeps the file.
@@ -204,14 +209,21 @@ final class DirectoryJournal {
         open == null ? 0 : open.ringBytes());
   }
 
-  private void begin() {
+  /// Has the journal created, unless that was asked before. Any thread; does not wait.
+  void begin() {
+    if (startLoop()) {
+      post(this::create);
+    }
+  }
+
+  private boolean startLoop() {
     synchronized (guard) {
-      if (loop != null || wantedBytes == 0) {
-        return;
+      if (loop != null) {
+        return false;
       }
       loop = world.dedicatedLoop("journal-" + owner.directories().indexOf(directory));
+      return true;
     }
-    post(this::create);
   }
 
   private void bypass(LogEntry entry) {
@@ -249,6 +261,8 @@ final class DirectoryJournal {
       claimIds.set(random.getMostSignificantBits());
       journal =
           Journal.create(world.disk(), directory.path(), random.getLeastSignificantBits(), bytes);
+    } else if (journal == null) {
+      Journal.createWithoutRing(world.disk(), directory.path());
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,12 +42,17 @@ public final class DirectoryServices {
     this.owner = owner;
     this.directory = directory;
     checkpoints = new DirectoryCheckpoints(world.disk(), owner, directory);
-    flushes = new FlushQueue(owner.workers(directory), world.clock(), this::flush);
+    int index = owner.directories().indexOf(directory);
+    flushes =
+        new FlushQueue(
+            world.dedicatedWorkers("flush-" + index, FlushQueue.RUNNERS),
+            world.clock(),
+            new Flushes());
     duties = new DirectoryDuties(world, config, owner, directory, removal, flushes);
     journal = new DirectoryJournal(world, directory, config.journal().bytes(), owner, flushes);
     // The kernel has one limit for all devices.
     LongSupplier dirtyShare = () -> world.disk().dirtyLimit() / owner.directories().size();
-    String thread = "write-back-" + owner.directories().indexOf(directory);
+    String thread = "write-back-" + index;
     backlog =
         new Backlog(
             directory.path(), dirtyShare, () -> world.backgroundLoop(thread), world.clock());
@@ -91,15 +97,34 @@ public final class DirectoryServices {
     return Objects.requireNonNull(found.get());
   }
 
-  /// Blocks.
-  private void flush(TopicPartition partition) {
-    LogEntry entry = owner.entry(partition);
-    if (entry != null) {
-      try {
-        FlushQueue.flush(entry, false);
-      } catch (IOException e) {
-        owner.fail(entry.hosted.directory(), e);
+  private final class Flushes implements FlushQueue.Syncs {
+
+    @Override
+    public void flush(TopicPartition partition) {
+      LogEntry entry = owner.entry(partition);
+      if (entry != null) {
+        try {
+          FlushQueue.flush(entry, false);
+        } catch (IOException e) {
+          owner.fail(entry.hosted.directory(), e);
+        }
       }
+    }
+
+    @Override
+    public boolean canFlushTogether(int logs) {
+      return FlushRound.canShareSync(world, directory, logs);
+    }
+
+    @Override
+    public void flushTogether(List<TopicPartition> partitions, Runnable done) {
+      List<LogEntry> logs =
+          partitions.stream()
+              .flatMap(partition -> Stream.ofNullable(owner.entry(partition)))
+              .filter(entry -> entry.hosted.directory() == directory)
+              .toList();
+      var round = new FlushRound(world, owner, directory, logs, _ -> false, _ -> done.run());
+      owner.workers(directory).execute(() -> round.run(FlushRound.files(logs.size())));
     }
   }
 }

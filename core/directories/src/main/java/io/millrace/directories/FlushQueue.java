@@ -5,42 +5,56 @@ import io.millrace.log.hosted.LogOwner;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Workers;
 import java.io.IOException;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.SequencedMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// Group commit: while a log is being synced, everything appended to it meanwhile waits for the
-/// next sync, together. A few logs are synced at a time, since one journal commit of the file
-/// system can serve several. A monitor.
+/// Syncs the segments of logs that the journal cannot take. Appends during a log's sync share its
+/// next one. A monitor.
 ///
-/// The syncs leave a worker to others. On a slow disk there is always a next one, so each worker
-/// goes back to its queue after a while: others wait there for what is quickly done.
+/// The first write to a segment needs such a flush, and after a start, a roll or the creation of a
+/// topic, hundreds come at once. So many logs are synced at a time, which lets the file system and
+/// the device merge their work. A longer queue also gets a *round*, which syncs the whole volume.
+/// That may wait for other programs' data, so single syncs continue meanwhile, and an
+/// acknowledgement waits only for the faster of the two.
 final class FlushQueue {
 
-  private static final int RUNNERS = 3;
+  static final int RUNNERS = 32;
 
-  /// So long a worker takes one log after the other.
-  static final long TURN_NANOS = 2_000_000;
+  /// The two ways to make logs durable.
+  interface Syncs {
+
+    /// Blocks.
+    void flush(TopicPartition partition);
+
+    /// Whether one sync of the volume is cheaper than the flushes of so many logs.
+    boolean canFlushTogether(int logs);
+
+    /// Does not wait. `done` runs when each log is flushed or gone, or cannot be flushed now.
+    void flushTogether(List<TopicPartition> partitions, Runnable done);
+  }
 
   private final Workers workers;
   private final Clock clock;
-  private final Consumer<TopicPartition> sync;
+  private final Syncs syncs;
   private final Object guard = new Object();
 
   // Each with the time of its request.
-  private final Map<TopicPartition, Long> waiting = new LinkedHashMap<>();
+  private final SequencedMap<TopicPartition, Long> waiting = new LinkedHashMap<>();
+  private final SequencedMap<TopicPartition, Long> inRound = new LinkedHashMap<>();
   private final Map<TopicPartition, Long> underWay = new LinkedHashMap<>();
+  private boolean hasRound;
   private int runners;
 
-  /// @param sync makes durable what was appended to a log; blocks
-  FlushQueue(Workers workers, Clock clock, Consumer<TopicPartition> sync) {
+  /// @param workers with [#RUNNERS] threads
+  FlushQueue(Workers workers, Clock clock, Syncs syncs) {
     this.workers = workers;
     this.clock = clock;
-    this.sync = sync;
+    this.syncs = syncs;
   }
 
   /// Any thread; does not wait.
@@ -59,7 +73,8 @@ final class FlushQueue {
   long backlogNanos() {
     synchronized (guard) {
       long now = clock.nanos();
-      return Stream.concat(underWay.values().stream(), waiting.values().stream().limit(1))
+      return Stream.of(underWay, waiting, inRound)
+          .flatMap(requests -> requests.values().stream().limit(RUNNERS))
           .mapToLong(requested -> now - requested)
           .max()
           .orElse(0);
@@ -67,36 +82,71 @@ final class FlushQueue {
   }
 
   private void run() {
-    long begun = clock.nanos();
-    for (TopicPartition next = take(); next != null; next = take()) {
-      try {
-        sync.accept(next);
-      } finally {
-        synchronized (guard) {
-          underWay.remove(next);
+    maybeBeginRound();
+    TopicPartition next = take();
+    if (next == null) {
+      return;
+    }
+    try {
+      syncs.flush(next);
+    } finally {
+      synchronized (guard) {
+        underWay.remove(next);
+      }
+    }
+    workers.execute(this::run);
+  }
+
+  private void maybeBeginRound() {
+    int logs;
+    synchronized (guard) {
+      logs = hasRound || !inRound.isEmpty() ? 0 : waiting.size();
+    }
+    if (logs > 1 && syncs.canFlushTogether(logs)) {
+      List<TopicPartition> round;
+      synchronized (guard) {
+        if (hasRound) {
+          return;
         }
+        hasRound = true;
+        round = List.copyOf(waiting.keySet());
+        waiting.forEach(inRound::putIfAbsent);
+        waiting.clear();
       }
-      if (clock.nanos() - begun >= TURN_NANOS) {
-        workers.execute(this::run);
-        return;
-      }
+      syncs.flushTogether(round, this::endRound);
     }
   }
 
-  /// The next log that nobody is syncing; null ends the runner.
+  /// The runners still visit its logs. That costs no sync, unless the round has missed a log.
+  private void endRound() {
+    synchronized (guard) {
+      hasRound = false;
+    }
+  }
+
+  /// The next log that nobody is syncing; null ends the runner. Those of the round are taken from
+  /// its end, or the round would wait behind the runners at every log.
   private @Nullable TopicPartition take() {
     synchronized (guard) {
-      for (Iterator<TopicPartition> all = waiting.keySet().iterator(); all.hasNext(); ) {
-        TopicPartition next = all.next();
-        if (!underWay.containsKey(next)) {
-          underWay.put(next, waiting.get(next));
-          all.remove();
-          return next;
-        }
+      TopicPartition next = takeFirstIdle(waiting);
+      if (next == null) {
+        next = takeFirstIdle(inRound.reversed());
       }
-      runners--;
-      return null;
+      if (next == null) {
+        runners--;
+      }
+      return next;
     }
+  }
+
+  private @Nullable TopicPartition takeFirstIdle(Map<TopicPartition, Long> requests) {
+    for (TopicPartition next : requests.keySet()) {
+      if (!underWay.containsKey(next)) {
+        underWay.put(next, requests.remove(next));
+        return next;
+      }
+    }
+    return null;
   }
 
   /// Syncs one log, off its guard, never twice at a time and never while its folder is renamed.

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Flushes logs of one directory in the background, on one worker at a time. Used once.
+/// Flushes logs of one directory, on one worker at a time. Used once.
 ///
 /// Many logs share one or two syncs of their volume ([VolumeFlush]). Few are flushed one by one,
 /// and so is every log that the volume's sync has not served.
@@ -46,6 +46,16 @@ final class FlushRound {
     this.left = new LinkedHashSet<>(logs);
     this.full = full;
     this.done = done;
+  }
+
+  /// The syncs that the flushes of so many logs need: a segment and its two indexes, or a segment,
+  /// its claim and its folder.
+  static int files(int logs) {
+    return 3 * logs;
+  }
+
+  static boolean canShareSync(World world, LogDirectory directory, int logs) {
+    return world.disk().volumeToSync(directory.path(), files(logs)) != null;
   }
 
   /// On a worker.
@@ -86,8 +96,8 @@ final class FlushRound {
         left,
         entry -> prepare(entry, volume),
         () -> {
-          if (shared.values().stream().anyMatch(VolumeFlush::hasEpochs)) {
-            syncThen(volume, this::publishEpochs, complete);
+          if (shared.values().stream().anyMatch(VolumeFlush::publishes)) {
+            syncThen(volume, this::publish, complete);
           } else {
             complete.run();
           }
@@ -103,8 +113,9 @@ final class FlushRound {
 
   private void prepare(LogEntry entry, Volume volume) throws IOException {
     if (entry.owner != null && volume.holds(entry.hosted.log().dir())) {
-      entry.owner.guarded(
-          log -> shared.put(entry, log.flusher().prepareVolumeFlush(full.test(entry))));
+      entry.owner.guarded(log ->
+          shared.put(
+              entry, log.flusher().prepareVolumeFlush(full.test(entry), entry.journal.claimIds())));
       VolumeFlush flush = shared.get(entry);
       if (flush != null) {
         flush.write();
@@ -112,12 +123,12 @@ final class FlushRound {
     }
   }
 
-  private void publishEpochs(LogEntry entry) throws IOException {
+  private void publish(LogEntry entry) throws IOException {
     VolumeFlush flush = Objects.requireNonNull(shared.get(entry));
     boolean[] current = new boolean[1];
     Objects.requireNonNull(entry.owner).guarded(_ -> current[0] = flush.isCurrent());
     if (current[0]) {
-      flush.publishEpochs();
+      flush.publish();
     } else {
       shared.remove(entry);
     }
@@ -133,6 +144,9 @@ final class FlushRound {
             left.remove(entry);
           }
         });
+    if (left.contains(entry)) {
+      flush.discard();
+    }
   }
 
   private void flushOneByOne() {

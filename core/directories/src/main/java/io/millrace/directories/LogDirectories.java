@@ -45,7 +45,7 @@ public final class LogDirectories {
   private static final Logger LOG =
       LoggerFactory.getLogger("io.millrace.log.directory.LogDirectories");
 
-  /// Three flushes, three compactions and the scrub leave one thread for short jobs.
+  /// Three compactions, the scrub and three rounds of flushes leave one thread for short jobs.
   private static final int WORKERS_PER_DIRECTORY = 8;
 
   private final World world;
@@ -307,6 +307,9 @@ public final class LogDirectories {
             trash.staging().openState(home, folder, LogOpenState.unknown(topicId)));
     HostedLog hosted = new HostedLog(partition, topicId, home, log);
     register(hosted, null);
+    if (log.awaitsSyncs()) {
+      of(home).journal.begin();
+    }
     return hosted;
   }
 
@@ -359,11 +362,11 @@ public final class LogDirectories {
     return hosted == null ? 0 : checkpoints(hosted.directory()).highWatermark(partition);
   }
 
-  /// Asks for a flush of this log (`flush.messages` reached). Many requests while one sync runs
-  /// become one next sync; [LogOwner#makeDurable] tells when. Any thread; does not wait.
+  /// Asks for a flush of this log. Many requests while one sync runs become one next sync;
+  /// [LogOwner#makeDurable] tells when. Any thread; does not wait.
   public void requestFlush(TopicPartition partition) {
     LogEntry entry = entry(partition);
-    if (entry != null && entry.hosted.log().config().syncsBeforeAck()) {
+    if (entry != null && entry.hosted.log().awaitsSyncs()) {
       entry.journal.request(entry);
     } else if (entry != null) {
       of(entry.hosted.directory()).flushes.request(partition);

@@ -7,10 +7,13 @@ import java.util.function.Consumer;
 
 /// A step for each log of a node, one after the other on a worker. The steps may wait for the disk,
 /// each for long: the worker goes back to its queue in between, since others wait there for what is
-/// due at once, such as the sync of an acknowledgement.
+/// due at once.
 ///
 /// @param <L> what stands for a log
 final class LogRound<L> {
+
+  /// So long a worker takes one log after the other.
+  private static final long TURN_NANOS = 2_000_000;
 
   private final Workers workers;
   private final Clock clock;
@@ -34,7 +37,7 @@ final class LogRound<L> {
       long begun = clock.nanos();
       while (logs.hasNext() && !goesOn) {
         step.accept(logs.next());
-        goesOn = logs.hasNext() && clock.nanos() - begun >= FlushQueue.TURN_NANOS;
+        goesOn = logs.hasNext() && clock.nanos() - begun >= TURN_NANOS;
       }
     } finally {
       if (!goesOn) {

@@ -6,28 +6,41 @@ import io.millrace.virtual.FakeClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-class FlushQueueTest {
+class FlushQueueTest implements FlushQueue.Syncs {
 
-  private static final TopicPartition FIRST = new TopicPartition("t", 0);
-  private static final TopicPartition SECOND = new TopicPartition("t", 1);
+  private static final int ROUND_LOGS = 100;
 
   private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
-  private final List<TopicPartition> synced = new ArrayList<>();
-  private long syncNanos;
+  private final List<TopicPartition> flushed = new ArrayList<>();
+  private final List<List<TopicPartition>> rounds = new ArrayList<>();
+  private Runnable endRound = () -> {};
   private long now;
+  private final FlushQueue queue = new FlushQueue(jobs::add, new FakeClock(() -> now), this);
 
-  private final FlushQueue queue = new FlushQueue(jobs::add, new FakeClock(() -> now), this::sync);
+  @Override
+  public void flush(TopicPartition partition) {
+    flushed.add(partition);
+  }
 
-  /// Whoever hears of a sync appends again at once.
-  private void sync(TopicPartition partition) {
-    now += syncNanos;
-    synced.add(partition);
-    if (synced.size() < 1_000) {
-      queue.request(partition);
-    }
+  @Override
+  public boolean canFlushTogether(int logs) {
+    return logs >= ROUND_LOGS;
+  }
+
+  @Override
+  public void flushTogether(List<TopicPartition> partitions, Runnable done) {
+    rounds.add(partitions);
+    endRound = done;
+  }
+
+  private List<TopicPartition> request(String topic, int partitions) {
+    var all = IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(topic, i)).toList();
+    all.forEach(queue::request);
+    return all;
   }
 
   private void runAll() {
@@ -37,24 +50,44 @@ class FlushQueueTest {
   }
 
   @Test
-  void whatIsQuicklyDoneDoesNotWaitForTheLastOfManySlowSyncs() {
-    syncNanos = 8_000_000;
-    queue.request(FIRST);
-    queue.request(SECOND);
-    List<Integer> before = new ArrayList<>();
-    jobs.add(() -> before.add(synced.size()));
+  void requestsForOneLogShareItsFlush() {
+    var logs = request("t", 3);
+    request("t", 3);
     runAll();
-    assertThat(before).containsExactly(2);
-    assertThat(synced).hasSizeBetween(1_000, 1_001);
+    assertThat(flushed).isEqualTo(logs);
+    assertThat(rounds).isEmpty();
   }
 
   @Test
-  void aQuickDiskIsNotLeftForEachLog() {
-    syncNanos = 100_000;
-    queue.request(FIRST);
-    jobs.remove().run();
-    assertThat(synced).hasSize(20);
+  void noLogWaitsForARoundThatHangs() {
+    var logs = request("t", ROUND_LOGS);
+    assertThat(jobs).hasSize(FlushQueue.RUNNERS);
     runAll();
-    assertThat(synced).hasSize(1_000);
+    assertThat(rounds).containsExactly(logs);
+    assertThat(flushed).isEqualTo(logs.reversed());
+  }
+
+  @Test
+  void aLaterRequestOvertakesTheLogsOfARound() {
+    request("t", ROUND_LOGS);
+    jobs.remove().run();
+    var later = request("later", 1);
+    jobs.remove().run();
+    assertThat(flushed.getLast()).isEqualTo(later.getFirst());
+    now += 7;
+    assertThat(queue.backlogNanos()).isEqualTo(7);
+  }
+
+  @Test
+  void oneRoundRunsAtATime() {
+    request("first", ROUND_LOGS);
+    runAll();
+    request("second", ROUND_LOGS);
+    runAll();
+    endRound.run();
+    var third = request("third", ROUND_LOGS);
+    runAll();
+    assertThat(rounds).hasSize(2).endsWith(third);
+    assertThat(flushed).hasSize(3 * ROUND_LOGS);
   }
 }

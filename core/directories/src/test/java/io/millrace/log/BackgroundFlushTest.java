@@ -109,8 +109,8 @@ class BackgroundFlushTest {
 
     on.runFor(ROUND_SECONDS);
 
-    // The segment, two indexes, the topic id, the epochs and the folder.
-    assertThat(ofLogs(synced)).isLessThanOrEqualTo(6L * LOGS);
+    // The segment, two indexes, the topic id, and the epochs and the claim, each with the folder.
+    assertThat(ofLogs(synced)).isLessThanOrEqualTo(8L * LOGS);
     assertThat(synced).filteredOn(DATA::equals).hasSizeLessThan(10);
     on.powerOff();
     on.start();

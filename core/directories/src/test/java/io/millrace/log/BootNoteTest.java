@@ -31,7 +31,13 @@ class BootNoteTest {
   private static final Path NOTE = HostedWorld.DATA.resolve(".millrace_boot");
   private static final Path BATCHES = HostedWorld.DATA.resolve("orders-0/00000000000000000000.log");
 
+  private static final LogConfig CACHING = LogConfig.DEFAULTS.with(LogConfig.WRITE_CACHING, true);
+
   private final HostedWorld hosted = new HostedWorld();
+
+  BootNoteTest() {
+    hosted.config = CACHING;
+  }
 
   private void fill() {
     hosted.start();
@@ -84,7 +90,7 @@ class BootNoteTest {
 
   @Test
   void whereDamageWasFoundItIsLookedForAgain() {
-    hosted.config = hosted.config.with("flush.messages", 1);
+    hosted.config = LogConfig.DEFAULTS;
     fill();
     hosted.run(() -> hosted.disk().delete(NOTE));
     hosted.put(BATCHES, 200, (byte) 99);
@@ -179,7 +185,7 @@ class BootNoteTest {
   }
 
   private void fillSynced() {
-    hosted.config = hosted.config.with("flush.messages", 1);
+    hosted.config = LogConfig.DEFAULTS;
     fill();
     hosted.run(() -> hosted.directories().notes().onRegistered(7));
     hosted.runFor(100);
@@ -221,7 +227,7 @@ class BootNoteTest {
   @Test
   void oneLogThatDoesNotSyncIsEnough() {
     fillSynced();
-    hosted.config = LogConfig.DEFAULTS;
+    hosted.config = CACHING;
     hosted.create(new TopicPartition("clicks", 0), HostedWorld.MORE);
     hosted.powerOff();
     hosted.start();
@@ -231,7 +237,7 @@ class BootNoteTest {
   @Test
   void aTopicThatNoLongerSyncsIsEnough() {
     fillSynced();
-    hosted.run(() -> hosted.directories().notes().admit(LogConfig.DEFAULTS));
+    hosted.run(() -> hosted.directories().notes().admit(CACHING));
     hosted.powerOff();
     hosted.start();
     assertThat(hosted.directories().notes().unbrokenBrokerEpoch()).isEqualTo(-1);
@@ -241,7 +247,7 @@ class BootNoteTest {
   @Test
   void whoDidNotSyncIsBelievedAgainAfterACleanStop() {
     fill();
-    hosted.config = hosted.config.with("flush.messages", 1);
+    hosted.config = LogConfig.DEFAULTS;
     hosted.run(() -> hosted.directories().notes().admit(hosted.config));
     hosted.run(() -> hosted.directories().notes().onRegistered(7));
     hosted.powerOff();
@@ -303,7 +309,7 @@ class BootNoteTest {
 
   @Test
   void whatIsRepairedIsBelievedAgain() {
-    hosted.config = hosted.config.with("flush.messages", 1);
+    hosted.config = LogConfig.DEFAULTS;
     byte[] sound = damaged(0, 2);
     hosted.run(() -> hosted.directories().notes().onRegistered(7));
     repairFirst(sound);
@@ -321,7 +327,7 @@ class BootNoteTest {
 
   @Test
   void whatIsCutInsteadIsNot() {
-    hosted.config = hosted.config.with("flush.messages", 1);
+    hosted.config = LogConfig.DEFAULTS;
     byte[] sound = damaged(0, 2);
     hosted.run(() -> hosted.directories().notes().onRegistered(7));
     hosted.run(() -> hosted.log(ORDERS).truncateTo(12));

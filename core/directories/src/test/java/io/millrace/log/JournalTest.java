@@ -37,10 +37,6 @@ class JournalTest {
   private final HostedWorld hosted = new HostedWorld();
   private long syncedBytes;
 
-  JournalTest() {
-    hosted.config = LogConfig.DEFAULTS.with("flush.messages", 1);
-  }
-
   private void produce(TopicPartition partition, int records) {
     hosted.append(partition, records);
     hosted.directories().requestFlush(partition);
@@ -108,8 +104,59 @@ class JournalTest {
   }
 
   @Test
+  void firstWritesShareTheirSyncsInANewTopicAfterARollAndAfterAStart() {
+    List<TopicPartition> all =
+        IntStream.range(0, 500).mapToObj(i -> new TopicPartition("many", i)).toList();
+    hosted.disk().faults().syncsVolumeFrom(256);
+    hosted.start();
+    all.forEach(partition -> hosted.create(partition, DATA));
+    hosted.settle();
+    writeTwoRounds(all);
+
+    hosted.run(() -> {
+      for (TopicPartition partition : all) {
+        hosted.log(partition).roll();
+      }
+    });
+    writeTwoRounds(all);
+
+    hosted.stop();
+    hosted.start();
+    assertThat(hosted.journalFigures().ringBytes()).isPositive();
+    writeTwoRounds(all);
+
+    hosted.powerOff();
+    hosted.start();
+    all.forEach(partition -> hosted.verify(partition, 6));
+  }
+
+  private void writeTwoRounds(List<TopicPartition> all) {
+    assertThat(syncsOfOneRound(all).stream().map(Path::getParent).distinct())
+        .hasSizeLessThan(all.size() / 2);
+    assertThat(syncsOfOneRound(all))
+        .contains(JOURNAL)
+        .noneMatch(it -> it.toString().contains("many"));
+  }
+
+  private List<Path> syncsOfOneRound(List<TopicPartition> all) {
+    all.forEach(partition -> hosted.append(partition, 1));
+    List<Path> synced = hosted.watchSyncs();
+    hosted.run(() -> all.forEach(hosted.directories()::requestFlush));
+    hosted
+        .world()
+        .runUntil(
+            () ->
+                all.stream().map(hosted::log).allMatch(it -> it.durableEnd() == it.logEndOffset()),
+            1_000_000_000L);
+    List<Path> beforeTheAcknowledgements = List.copyOf(synced);
+    hosted.runNanos(50_000_000);
+    return beforeTheAcknowledgements;
+  }
+
+  @Test
   void aNodeWithoutSyncedTopicsHasNoJournal() {
-    hosted.config = LogConfig.DEFAULTS.with("flush.messages", 5);
+    hosted.config =
+        LogConfig.DEFAULTS.with(LogConfig.WRITE_CACHING, true).with("flush.messages", 5);
     startWithOneBatch();
     hosted.runFor(120);
 
@@ -157,7 +204,7 @@ class JournalTest {
     hosted.disk().faults().capacity(500_000);
     startWithOneBatch();
     assertThat(hosted.log(ORDERS).durableEnd()).isEqualTo(10);
-    assertThat(journalFiles()).isEmpty();
+    assertThat(hosted.journalFigures().ringBytes()).isZero();
 
     hosted.disk().faults().capacity(1_500_000);
     hosted.runFor(61);

@@ -52,7 +52,7 @@ final class JournaledLife {
     random = new Random(seed);
     hosted = new HostedWorld(seed);
     hosted.journal = new JournalSettings(Journal.MIN_BYTES);
-    hosted.config = LogConfig.DEFAULTS.with("flush.messages", 1).with("retention.bytes", 0);
+    hosted.config = LogConfig.DEFAULTS.with("retention.bytes", 0);
     hosted.onDurable = (partition, end) -> models.get(partition.partition()).acknowledged = end;
     hosted.disk().faults().syncsVolumeFrom(models.size());
     hosted.start();
@@ -84,7 +84,18 @@ final class JournaledLife {
         model.retained = false;
       }
       case 6 -> append(model, log, 6_000);
+      case 7 -> appendToAll();
       default -> append(model, log, random.nextInt(900));
+    }
+  }
+
+  /// Logs that wait for a flush at the same time share a sync of the volume.
+  private void appendToAll() throws IOException {
+    for (Model model : models) {
+      if (hosted.directories().log(model.partition) != null) {
+        hosted.log(model.partition).roll();
+        append(model, hosted.log(model.partition), 100);
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.millrace.directories.scrub.ScrubSettings;
+import io.millrace.log.journal.JournalSettings;
 import java.lang.management.ManagementFactory;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +25,8 @@ class ScanAllocationTest {
   @BeforeEach
   void write() {
     on.scrub = new ScrubSettings(100_000, 8 << 20);
+    // The virtual disk would allocate a new ring at each start.
+    on.journal = new JournalSettings(0);
     on.start();
     for (int i = 0; i < LOGS; i++) {
       TopicPartition partition = new TopicPartition("t", i);

@@ -127,11 +127,11 @@ class VolumeFlushTest {
   @Test
   void aTruncationOrAnotherFullFlushOvertakesIt() throws IOException {
     PartitionLog log = written(1).log(ALL.getFirst());
-    VolumeFlush first = log.flusher().prepareVolumeFlush(true);
+    VolumeFlush first = log.flusher().prepareVolumeFlush(true, null);
     log.truncateTo(50);
     assertThat(first.isCurrent()).isFalse();
 
-    VolumeFlush second = log.flusher().prepareVolumeFlush(true);
+    VolumeFlush second = log.flusher().prepareVolumeFlush(true, null);
     assertThat(second.isCurrent()).isTrue();
     log.flusher().prepareFlush(true).run();
     assertThat(second.isCurrent()).isFalse();

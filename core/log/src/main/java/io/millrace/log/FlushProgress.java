@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import static io.millrace.runtime.Invariant.check;
 
+import io.millrace.log.config.LogConfig;
 import io.millrace.log.journal.Coverage;
 import io.millrace.log.journal.Extent;
 import io.millrace.log.segment.LogSegments;
@@ -26,6 +27,10 @@ final class FlushProgress {
 
   /// Every transaction that began below has a durable marker.
   private long decidedPoint;
+
+  // The transaction markers that may not be durable lie in this range. The end is 0 without any.
+  private long markersStart;
+  private long markersEnd;
 
   /// `flush.messages` counts from this offset.
   private long countedFrom;
@@ -59,6 +64,29 @@ final class FlushProgress {
 
   long durableEnd() {
     return Math.max(recoveryPoint, journaled.endOffset());
+  }
+
+  /// The offset below which records may count towards the high watermark. With write caching, only
+  /// a transaction marker waits for its sync: the coordinator writes it once, so its loss would
+  /// leave the transaction open for ever.
+  long acknowledgedEnd(LogConfig config) {
+    if (config.syncsBeforeAck()) {
+      return durableEnd();
+    }
+    return markersEnd <= durableEnd() ? offsets.end() : Math.max(markersStart, durableEnd());
+  }
+
+  /// Whether [#acknowledgedEnd] depends on syncs, at least now and then.
+  boolean awaitsSyncs(LogConfig config) {
+    return config.syncsBeforeAck() || markersEnd > 0;
+  }
+
+  /// Transaction markers may lie in this range, and none lies above it.
+  void onMarkers(long startOffset, long endOffset) {
+    if (markersEnd <= durableEnd()) {
+      markersStart = startOffset;
+    }
+    markersEnd = endOffset;
   }
 
   /// The first segment whose indexes may not be durable: one that ends at the indexed point got the
@@ -133,6 +161,8 @@ final class FlushProgress {
     checkpointAhead |= offset < indexedPoint;
     recoveryPoint = Math.min(recoveryPoint, offset);
     decidedPoint = Math.min(decidedPoint, offset);
+    markersStart = Math.min(markersStart, offset);
+    markersEnd = Math.min(markersEnd, offset);
     invalidateIndexesFrom(offset);
     restartCount();
   }

@@ -102,7 +102,7 @@ public final class FlushTicket {
   }
 
   /// A claim on the active segment stays: the journal may add entries while this flush runs.
-  private static @Nullable Claim decideClaim(
+  static @Nullable Claim decideClaim(
       StoredLog log, FlushProgress progress, @Nullable LongSupplier claimIds) {
     long active = log.segments.active().baseOffset();
     if (log.isClosed()) {
@@ -113,12 +113,16 @@ public final class FlushTicket {
     }
     // A segment that a power failure leaves empty could be removed by a cleanup before the replay.
     boolean hasRecords = log.segments.active().size() > 0;
-    return claimIds != null && hasRecords && log.config().syncsBeforeAck() && log.damage.isEmpty()
+    return claimIds != null
+            && hasRecords
+            && progress.awaitsSyncs(log.config())
+            && log.damage.isEmpty()
         ? new Claim(log.dir(), active, claimIds.getAsLong())
         : null;
   }
 
-  private boolean changesClaim() {
+  /// Whether [#run] creates or deletes a claim of the journal.
+  public boolean changesClaim() {
     return !Claim.same(claim, formerClaim);
   }
 
@@ -170,13 +174,14 @@ public final class FlushTicket {
   }
 
   /// Lets go of what was written so far: its volume was synced since, or the log is deleted. [#run]
-  /// then syncs only what it writes itself.
+  /// then syncs only what it writes itself. The caller makes the [end of a claim][#changesClaim]
+  /// durable.
   public void skipSyncs() {
     skipsSyncs = true;
     releaseFiles();
     closedFiles.clear();
     smallFiles.clear();
-    syncFolder = changesClaim();
+    syncFolder = false;
     syncParent = false;
   }
 
@@ -225,8 +230,8 @@ public final class FlushTicket {
     if (changesClaim() && formerClaim != null) {
       formerClaim.delete(disk);
     }
-    if (changesClaim() && claim != null) {
-      createClaim(claim);
+    if (changesClaim() && claim != null && !claim.create(disk, true)) {
+      claim = null;
     }
     if ((syncFolder || !smallFiles.isEmpty()) && !folderSynced) {
       disk.syncDirectory(dir);
@@ -237,15 +242,6 @@ public final class FlushTicket {
     Path parent = dir.getParent();
     if (syncParent && parent != null) {
       disk.syncDirectory(parent);
-    }
-  }
-
-  /// On a full disk the log goes on without the journal (J8).
-  private void createClaim(Claim fresh) throws IOException {
-    try {
-      fresh.create(disk);
-    } catch (ShortageException e) {
-      claim = null;
     }
   }
 }

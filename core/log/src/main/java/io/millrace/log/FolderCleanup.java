@@ -26,7 +26,7 @@ final class FolderCleanup {
   private final List<Path> deleted = new ArrayList<>();
   private boolean foundAny;
   private final boolean replayed;
-  private boolean unreplayed;
+  private boolean hadClaim;
 
   /// @param replayed whether the journal's entries are all in their segments, and synced
   FolderCleanup(Disk disk, Path dir, boolean replayed) {
@@ -90,7 +90,11 @@ final class FolderCleanup {
 
   /// Whether the log relied on a journal that is damaged or gone.
   boolean lacksJournal() {
-    return unreplayed;
+    return hadClaim && !replayed;
+  }
+
+  boolean hadClaim() {
+    return hadClaim;
   }
 
   /// Before a `.swap` takes the segment's name.
@@ -101,16 +105,16 @@ final class FolderCleanup {
     if (claims.isEmpty()) {
       return names;
     }
-    unreplayed = !replayed;
+    hadClaim = true;
     for (String name : names) {
-      if (unreplayed && LogFiles.is(name, LogFiles.LOG)) {
+      if (!replayed && LogFiles.is(name, LogFiles.LOG)) {
         SegmentFiles.syncIfPresent(disk, dir.resolve(name));
       }
     }
     for (String claim : claims) {
       disk.delete(dir.resolve(claim));
     }
-    if (unreplayed) {
+    if (!replayed) {
       disk.syncDirectory(dir);
     }
     return names.stream().filter(name -> !Claim.isFile(name)).toList();

@@ -245,7 +245,8 @@ final class LogAppender {
         lastOffset,
         logAppendTimeMs,
         log.offsets.start(),
-        config.syncsBeforeAck() || progress.unflushedMessages() >= config.flushMessages());
+        progress.acknowledgedEnd(config) <= lastOffset
+            || progress.unflushedMessages() >= config.flushMessages());
   }
 
   private void append(Segment segment, ByteBuffer bytes, int position, int length)
@@ -281,6 +282,10 @@ final class LogAppender {
       int epoch = BatchHeader.leaderEpoch(bytes, at);
       if (epoch >= 0) {
         log.epochs().assign(epoch, BatchHeader.baseOffset(bytes, at));
+      }
+      if (BatchHeader.isControl(bytes, at)) {
+        progress.onMarkers(
+            BatchHeader.baseOffset(bytes, at), BatchHeader.lastOffset(bytes, at) + 1);
       }
       AbortedTransaction aborted = log.producers.replay(bytes, at, size);
       bytes.clear();

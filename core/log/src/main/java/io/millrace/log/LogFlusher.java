@@ -88,8 +88,8 @@ public final class LogFlusher {
   }
 
   /// The same where the caller syncs the whole volume.
-  public VolumeFlush prepareVolumeFlush(boolean full) {
-    return new VolumeFlush(log, progress, full);
+  public VolumeFlush prepareVolumeFlush(boolean full, @Nullable LongSupplier claimIds) {
+    return new VolumeFlush(log, progress, full, claimIds);
   }
 
   /// Shortens the next flush.

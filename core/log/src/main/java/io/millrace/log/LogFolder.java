@@ -30,6 +30,7 @@ final class LogFolder {
   private boolean flushUnfinished;
 
   private boolean unchanged;
+  private int entryChanges;
 
   LogFolder(Disk disk, Path path, LastStop lastStop) {
     this.disk = disk;
@@ -123,6 +124,19 @@ final class LogFolder {
   void onEntriesChanged() {
     dirty = true;
     unchanged = false;
+    entryChanges++;
+  }
+
+  /// Counts the calls of [#onEntriesChanged].
+  int entryChanges() {
+    return entryChanges;
+  }
+
+  /// @param syncedChanges [#entryChanges] before the sync of the volume began
+  void onVolumeSynced(int syncedChanges) {
+    metadataUnsynced = false;
+    parentDirty = false;
+    dirty &= entryChanges != syncedChanges;
   }
 
   /// Whether entries have changed since the last flush began.

@@ -58,6 +58,8 @@ final class LogRecovery {
   /// What the journal had of this log may be lost: any hole may have been acknowledged.
   private boolean lacksJournal;
 
+  private boolean hadClaim;
+
   LogRecovery(LogEnvironment environment, Path dir, LogConfig config, LogOpenState stored) {
     this.log = new StoredLog(environment, dir, config, stored.lastStop());
     this.head = new LogHead(log);
@@ -80,6 +82,7 @@ final class LogRecovery {
       log.folder.requireConfirmation();
     }
     lacksJournal = cleanup.lacksJournal() && stored.lastStop() == LastStop.UNKNOWN;
+    hadClaim = cleanup.hadClaim();
     log.folder.readTopicId(stored, names.contains(LogFiles.PARTITION_METADATA), reports);
     readEpochs(names.contains(LogFiles.LEADER_EPOCHS));
     openSegments(names);
@@ -335,9 +338,17 @@ final class LogRecovery {
     if (stored.lastStop() != LastStop.UNKNOWN || lacksJournal) {
       return SegmentRecovery.Writes.RETURNED;
     }
-    return stored.recoveryPoint() >= 0 && !log.config().syncsBeforeAck()
+    return stored.recoveryPoint() >= 0 && !wasSynced()
         ? SegmentRecovery.Writes.UNPROMISED
         : SegmentRecovery.Writes.LOST_UNLESS_SYNCED;
+  }
+
+  /// Whether the last process synced this log before it acknowledged. The settings alone do not
+  /// tell: Kafka and release 0.8 cache writes by default, and then leave no journal.
+  private boolean wasSynced() {
+    return hadClaim
+        || log.config().flushesEachAppend()
+        || (log.config().syncsBeforeAck() && stored.journal() != JournalReplay.State.ABSENT);
   }
 
   /// Between two segments that were never flushed, offsets that are missing are the lost end of the

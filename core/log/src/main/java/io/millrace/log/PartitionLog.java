@@ -55,6 +55,9 @@ public final class PartitionLog implements LogView {
     this.progress =
         new FlushProgress(
             log.offsets, log.clock, recovered.recoveryPoint(), recovered.decidedPoint());
+    if (log.producers.transactionalEnd() > recovered.recoveryPoint()) {
+      progress.onMarkers(recovered.recoveryPoint(), log.producers.transactionalEnd());
+    }
     this.removal = new RecordRemoval(this);
     this.appender = new LogAppender(log, progress, removal);
     this.reader = new LogReader(log);
@@ -129,6 +132,18 @@ public final class PartitionLog implements LogView {
   /// Everything below survives a power failure, in the segments or in the directory's journal.
   public long durableEnd() {
     return progress.durableEnd();
+  }
+
+  /// The offset below which records may count towards the high watermark: the durable end, unless
+  /// the topic has write caching.
+  public long acknowledgedEnd() {
+    return progress.acknowledgedEnd(log.config());
+  }
+
+  /// Whether acknowledgements wait for syncs of this log, for all records or for its transaction
+  /// markers.
+  public boolean awaitsSyncs() {
+    return progress.awaitsSyncs(log.config());
   }
 
   @Override

@@ -2,12 +2,14 @@ package io.millrace.log;
 
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.journal.Claim;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One log's part in a flush of many, which share the syncs of their [io.millrace.runtime.Volume].
@@ -16,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 ///  LogFlusher#prepareVolumeFlush                                        under the guard
 ///  write                             epochs under another name
 ///     the volume is synced
-///  publishEpochs                     while it isCurrent
-///     the volume is synced, where any log had epochs
+///  publish                           epochs and claims, while it isCurrent
+///     the volume is synced, where any log had such files
 ///  deleteSuperseded
-///  complete                          while it isCurrent                 under the guard
+///  complete, or else discard         while it isCurrent                 under the guard
 /// ```
 ///
 /// Other flushes and truncations may come between the steps, but not during one. So it leaves all
@@ -34,9 +36,16 @@ public final class VolumeFlush {
   private final int truncations;
   private final int fullFlushes;
   private final int snapshotWrites;
+  private final int entryChanges;
+  private final int activeSize;
   private final byte @Nullable [] epochs;
 
-  VolumeFlush(StoredLog log, FlushProgress progress, boolean full) {
+  // The journal's claim before this flush and after it, as in [FlushTicket].
+  private final @Nullable Claim formerClaim;
+  private @Nullable Claim claim;
+
+  VolumeFlush(
+      StoredLog log, FlushProgress progress, boolean full, @Nullable LongSupplier claimIds) {
     this.log = log;
     this.progress = progress;
     this.writes = full ? new FlushWrites(log, progress) : null;
@@ -45,6 +54,10 @@ public final class VolumeFlush {
     this.truncations = log.offsets.truncations();
     this.fullFlushes = full ? progress.beginFullFlush() : progress.fullFlushes();
     this.snapshotWrites = log.snapshots.writes();
+    this.entryChanges = log.folder.entryChanges();
+    this.activeSize = log.segments.active().size();
+    this.formerClaim = progress.journaled().claim();
+    this.claim = FlushTicket.decideClaim(log, progress, claimIds);
     this.epochs =
         full && log.epochs().isDirty(upToOffset)
             ? EpochFile.content(log.epochs(), upToOffset)
@@ -54,8 +67,13 @@ public final class VolumeFlush {
     }
   }
 
-  public boolean hasEpochs() {
-    return epochs != null;
+  /// Whether [#publish] changes files, which then need a second sync.
+  public boolean publishes() {
+    return epochs != null || changesClaim();
+  }
+
+  private boolean changesClaim() {
+    return !Claim.same(claim, formerClaim);
   }
 
   public void write() throws IOException {
@@ -73,7 +91,18 @@ public final class VolumeFlush {
     }
   }
 
-  public void publishEpochs() throws IOException {
+  /// The segments and the topic id are durable now, as a change of the claim requires.
+  public void publish() throws IOException {
+    publishEpochs();
+    if (changesClaim() && formerClaim != null) {
+      formerClaim.delete(log.disk);
+    }
+    if (changesClaim() && claim != null && !claim.create(log.disk, false)) {
+      claim = null;
+    }
+  }
+
+  private void publishEpochs() throws IOException {
     if (epochs != null) {
       Path file = log.dir().resolve(LogFiles.LEADER_EPOCHS);
       try {
@@ -89,10 +118,11 @@ public final class VolumeFlush {
     return log.dir().resolve(LogFiles.LEADER_EPOCHS + ".tmp");
   }
 
-  /// Whether no truncation and no other full flush has overtaken it. Under the guard.
+  /// Whether no truncation, other claim or other full flush has overtaken it. Under the guard.
   public boolean isCurrent() {
     return !log.isClosed()
         && truncations == log.offsets.truncations()
+        && Claim.same(formerClaim, progress.journaled().claim())
         && (writes == null || fullFlushes == progress.fullFlushes());
   }
 
@@ -103,7 +133,16 @@ public final class VolumeFlush {
     }
   }
 
+  /// Deletes the claim of a flush that was overtaken after [#publish]. No entry names it.
+  public void discard() throws IOException {
+    if (changesClaim() && claim != null) {
+      claim.delete(log.disk);
+    }
+  }
+
   public void complete() {
+    log.folder.onVolumeSynced(entryChanges);
+    progress.journaled().onFlushed(claim, activeSize);
     if (epochs != null && Arrays.equals(epochs, EpochFile.content(log.epochs(), upToOffset))) {
       log.epochs().markClean(upToOffset);
     }

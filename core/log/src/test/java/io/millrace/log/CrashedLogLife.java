@@ -98,6 +98,7 @@ final class CrashedLogLife {
             .with("retention.bytes", random.nextBoolean() ? -1 : 150_000)
             .with("retention.ms", 86_400_000)
             .with("cleanup.policy", seed % 3 == 0 ? "compact" : "delete")
+            .with(LogConfig.WRITE_CACHING, true)
             .with("flush.messages", syncsFirst ? 1 : Long.MAX_VALUE);
   }
 

@@ -183,9 +183,9 @@ class DeferredFlushTest {
   void aSpareThatIsWrittenDuringASyncOfTheVolumeNeedsAnotherFlush() throws IOException {
     on.open(new LogOpenState(0, 0, LastStop.UNKNOWN, new Uuid(3, 4)));
     append(3, 10);
-    VolumeFlush flush = on.log().flusher().prepareVolumeFlush(true);
+    VolumeFlush flush = on.log().flusher().prepareVolumeFlush(true, null);
     flush.write();
-    flush.publishEpochs();
+    flush.publish();
 
     on.with("retention.ms", 1).log().retention(StagedWorld.START_MS + 1_000, 3).apply();
     flush.complete();

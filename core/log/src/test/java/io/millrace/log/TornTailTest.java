@@ -3,6 +3,7 @@ package io.millrace.log;
 import static io.millrace.log.Batches.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.config.LogConfig;
 import io.millrace.log.journal.JournalReplay;
 import io.millrace.log.shutdown.Integrity;
 import io.millrace.log.shutdown.LastStop;
@@ -11,6 +12,8 @@ import java.nio.file.Files;
 import java.util.Arrays;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Where a log ends whose last writes, or last segments, are not all there: what was promised
 /// stays, the rest is cut.
@@ -135,6 +138,17 @@ class TornTailTest extends DamagedLog {
     assertThat(on.log().logEndOffset()).isEqualTo(8);
     assertThat(on.readAll(0)).isEqualTo(before.subList(0, 8));
     assertThat(Files.size(file(".log"))).isEqualTo(4L * size);
+  }
+
+  /// Kafka and release 0.8 promise nothing by default, and leave no journal then.
+  @ParameterizedTest
+  @CsvSource({"ABSENT, 8", "WHOLE, 20"})
+  void theJournalTellsWhetherTheLastProcessSynced(JournalReplay.State journal, long end)
+      throws IOException {
+    on.config = LogConfig.DEFAULTS;
+    put(file(".log"), 4 * batchSize() + 100, new byte[] {77});
+    on.open(new LogOpenState(0, 0, LastStop.UNKNOWN, Uuid.ZERO_UUID, false, 0, journal));
+    assertThat(on.log().logEndOffset()).isEqualTo(end);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrency.Explores;
 import io.millrace.concurrency.Threads;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
 
@@ -20,10 +21,23 @@ public final class FlushScenarios {
         new FlushQueue(
             threads,
             threads,
-            _ -> {
-              int covered = appended.get();
-              Threads.maySwitch();
-              synced.set(covered);
+            new FlushQueue.Syncs() {
+              @Override
+              public void flush(TopicPartition partition) {
+                int covered = appended.get();
+                Threads.maySwitch();
+                synced.set(covered);
+              }
+
+              @Override
+              public boolean canFlushTogether(int logs) {
+                return false;
+              }
+
+              @Override
+              public void flushTogether(List<TopicPartition> partitions, Runnable done) {
+                throw new AssertionError("a round of one log");
+              }
             });
     Runnable append =
         () -> {

@@ -69,22 +69,28 @@ public record Claim(Path folder, long segmentOffset, long id) {
   }
 
   /// Durable with the next sync of the folder. Blocks.
-  public void create(Disk disk) throws IOException {
+  ///
+  /// @param sync false if the caller syncs the whole volume instead
+  /// @return false on a full disk, where the log goes on without the journal (J8)
+  public boolean create(Disk disk, boolean sync) throws IOException {
     try {
       disk.open(marker()).release();
-      writeBackup(disk);
-    } catch (ShortageException e) {
+      writeBackup(disk, sync);
+      return true;
+    } catch (ShortageException _) {
       delete(disk);
-      throw e;
+      return false;
     }
   }
 
   /// Synced, because a power failure could otherwise leave it empty.
-  private void writeBackup(Disk disk) throws IOException {
+  private void writeBackup(Disk disk, boolean sync) throws IOException {
     DiskFile file = disk.open(backup());
     try {
       file.write(ByteBuffer.wrap(BACKUP_CONTENT.getBytes(StandardCharsets.US_ASCII)), 0);
-      file.sync();
+      if (sync) {
+        file.sync();
+      }
     } finally {
       file.release();
     }

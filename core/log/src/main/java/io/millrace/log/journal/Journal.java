@@ -51,7 +51,7 @@ public final class Journal {
   /// Makes the file, durably, in the place of one that has been replayed.
   ///
   /// @param id random
-  /// @param bytes of the ring, [#MIN_BYTES] at least
+  /// @param bytes of the ring; [#MIN_BYTES] at least for a journal that takes entries
   public static Journal create(Disk disk, Path directory, long id, long bytes) throws IOException {
     long ringBytes = bytes / MIN_BYTES * MIN_BYTES;
     DiskFile file = disk.open(directory.resolve(UNFINISHED));
@@ -73,6 +73,13 @@ public final class Journal {
       file.release();
       disk.delete(directory.resolve(UNFINISHED));
       throw e;
+    }
+  }
+
+  /// Leaves only the headers, which tell the next start that logs were synced here.
+  public static void createWithoutRing(Disk disk, Path directory) throws IOException {
+    if (!disk.exists(directory.resolve(FILE))) {
+      create(disk, directory, 0, 0).close();
     }
   }
 

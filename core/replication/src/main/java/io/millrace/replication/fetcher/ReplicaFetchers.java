@@ -13,14 +13,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Which fetcher fetches which followed partition: `num.replica.fetchers` for every broker that
-/// leads some; others for the partitions that ask for fsync, which wait for their group commits and
-/// would hold the others back; and others for the replicas that are not in sync, so that those that
-/// have much to copy take their turn among themselves, and nobody's acknowledgement waits for them.
+/// leads some; others for the partitions with write caching, which must not wait for the group
+/// commits of the rest; and others for the replicas that are not in sync, so that those that have
+/// much to copy take their turn among themselves, and nobody's acknowledgement waits for them.
 ///
 /// Called on the metadata loop; the fetchers live on connection loops and get messages.
 public final class ReplicaFetchers {
 
-  /// @param synced whether its partitions ask for fsync before the acknowledgement
+  /// @param synced whether its partitions sync before the acknowledgement
   /// @param catchingUp whether its partitions are not in sync
   private record Lane(int broker, int index, boolean synced, boolean catchingUp) {}
 

@@ -175,7 +175,7 @@ public final class Partition implements LogOwner, TrafficBook.Source {
     return guard.inspectLong(Replica::stableOffset);
   }
 
-  /// Whether the topic asks for fsync before any acknowledgement.
+  /// Whether some acknowledgements wait for a sync.
   public boolean syncsBeforeAck() {
     return guard.inspect(Replica::syncsBeforeAck);
   }

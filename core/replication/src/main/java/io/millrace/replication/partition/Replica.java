@@ -282,9 +282,9 @@ final class Replica {
         || history().wasCompacted();
   }
 
-  /// Whether the topic asks for fsync before any acknowledgement.
+  /// Whether some acknowledgements wait for a sync.
   boolean syncsBeforeAck() {
-    return log.config().syncsBeforeAck();
+    return log.awaitsSyncs();
   }
 
   /// `min.insync.replicas`, but never more than there are replicas.
@@ -482,10 +482,9 @@ final class Replica {
     return unstable >= 0 && unstable < highWatermark ? unstable : highWatermark;
   }
 
-  /// The offset that this replica acknowledges: its log end, or its synced end if the topic asks
-  /// for fsync.
+  /// The offset that this replica acknowledges: its synced end, unless the topic has write caching.
   long acknowledgedEnd() {
-    return Math.min(heldAt, syncsBeforeAck() ? log.durableEnd() : offsets.end());
+    return Math.min(heldAt, log.acknowledgedEnd());
   }
 
   /// The offset up to which `acks=1` writes are acknowledged.

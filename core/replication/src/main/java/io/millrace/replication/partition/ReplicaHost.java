@@ -95,7 +95,7 @@ public interface ReplicaHost {
   /// A leader has changed, and needs periodic calls of [RoleTransitions#onTick].
   default void requestTick(Partition partition) {}
 
-  /// `flush.messages` is reached.
+  /// An acknowledgement waits for a sync, or `flush.messages` is reached.
   void requestFlush(Partition partition);
 
   /// The log start was raised: it shall be written down soon. [Deletions#onLogStartStored] tells.

@@ -10,8 +10,8 @@ import static io.millrace.runtime.Invariant.check;
 /// - O1: The high watermark does not exceed the log end offset.
 /// - O2: The high watermark decreases only while the log is rewritten.
 /// - O3: A leader commits only offsets that it and all in-sync followers have acknowledged, and
-///   only while the ISR meets `min.insync.replicas`. With `flush.messages=1`, a replica
-///   acknowledges only what it has synced.
+///   only while the ISR meets `min.insync.replicas`. Without `write.caching`, a replica
+///   acknowledges only records that it has synced.
 ///
 /// Epochs:
 /// - E1: The role belongs to the leader epoch of the metadata, and a leader is the one it names.

@@ -74,7 +74,7 @@ public final class RoleTransitions {
   /// A new leader's log may have a tail that is not synced, or damage that its load has found.
   private void syncAndRepair(Effects effects) {
     if (replica.acknowledgedEnd() < replica.log().logEndOffset()) {
-      // From before a restart, or from when the topic did not ask for fsync: nothing else might
+      // From before a restart, or from when the topic had write caching: nothing else might
       // sync it, and it is committed only then.
       effects.flush();
     }

@@ -4,7 +4,6 @@ import io.millrace.directories.LogDirectories;
 import io.millrace.directories.LogDirectoriesConfig;
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogReports;
-import io.millrace.log.config.LogConfig;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.runtime.real.RealWorld;
 import java.io.IOException;
@@ -38,7 +37,7 @@ public final class LocalPartitions {
             id.topicPartition(),
             id.topicId(),
             directories.directories().getFirst(),
-            LogConfig.DEFAULTS);
+            Assigned.CACHING);
     Partition made = new Partition(id, brokerId, hosted, 0, new QuietHost(world.clock()));
     directories.attach(id.topicPartition(), made);
     return made;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.LogEnvironment;
 import io.millrace.log.LogReports;
-import io.millrace.log.config.LogConfig;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.replication.waiting.PendingAck;
@@ -38,7 +37,7 @@ class LogSwapTest {
                 partition.topicPartition(),
                 partition.id().topicId(),
                 target,
-                LogConfig.DEFAULTS);
+                Assigned.CACHING);
     List<Errors> told = new ArrayList<>();
 
     broker

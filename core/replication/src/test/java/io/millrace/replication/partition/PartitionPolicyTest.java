@@ -41,10 +41,10 @@ import org.junit.jupiter.api.Test;
 /// A partition follows whatever rules its policy has, and checks its invariants after their steps.
 class PartitionPolicyTest {
 
-  private static final TopicSettings PLAIN = new TopicSettings(LogConfig.DEFAULTS, 1);
+  private static final TopicSettings PLAIN = new TopicSettings(Assigned.CACHING, 1);
 
   private final Partition partition =
-      new TwoDirectories(VirtualWorld.builder(1).build(), LogConfig.DEFAULTS, TwoDirectories.FIRST)
+      new TwoDirectories(VirtualWorld.builder(1).build(), Assigned.CACHING, TwoDirectories.FIRST)
           .partition();
 
   PartitionPolicyTest() throws IOException {}
@@ -86,11 +86,11 @@ class PartitionPolicyTest {
   void theStricterLimitOnCleanupAppliesUntilItsPolicyEnds() {
     apply(PartitionPolicy.DEFAULT.withCleanup(Cleanup.PAUSED).withCleanup(Cleanup.NO_RETENTION));
     assertThat(partition.logConfig())
-        .isEqualTo(Cleanup.PAUSED.applyTo(LogConfig.DEFAULTS))
-        .isNotEqualTo(Cleanup.NO_RETENTION.applyTo(LogConfig.DEFAULTS));
+        .isEqualTo(Cleanup.PAUSED.applyTo(Assigned.CACHING))
+        .isNotEqualTo(Cleanup.NO_RETENTION.applyTo(Assigned.CACHING));
 
     apply(PartitionPolicy.DEFAULT);
-    assertThat(partition.logConfig()).isEqualTo(LogConfig.DEFAULTS);
+    assertThat(partition.logConfig()).isEqualTo(Assigned.CACHING);
   }
 
   @Test
@@ -156,7 +156,7 @@ class PartitionPolicyTest {
           }
         };
     LogConfig tiered =
-        LogConfig.DEFAULTS.with("remote.storage.enable", true).with("local.retention.bytes", 1);
+        Assigned.CACHING.with("remote.storage.enable", true).with("local.retention.bytes", 1);
     partition
         .transitions()
         .configure(

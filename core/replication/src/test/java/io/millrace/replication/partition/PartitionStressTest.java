@@ -2,7 +2,6 @@ package io.millrace.replication.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.config.LogConfig;
 import io.millrace.replication.state.LeaderState;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.replication.waiting.PendingAck;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PartitionStressTest {
 
   private static final TopicIdPartition ID = new TopicIdPartition(new Uuid(1, 2), 0, "orders");
-  private static final TopicSettings TOPIC = new TopicSettings(LogConfig.DEFAULTS, 2);
+  private static final TopicSettings TOPIC = new TopicSettings(Assigned.CACHING, 2);
   private static final int LEADER = 1;
   private static final int FOLLOWER = 2;
   private static final int PRODUCERS = 3;

@@ -81,7 +81,7 @@ final class ReplicaSetRun {
     this.random = world.node("chaos").entropy().stream("schedule");
     LogConfig config =
         LogConfig.DEFAULTS
-            .with(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, synced ? 1 : Long.MAX_VALUE)
+            .with(LogConfig.WRITE_CACHING, !synced)
             .with(TopicConfig.SEGMENT_BYTES_CONFIG, 4_000);
     for (int id = 1; id <= 3; id++) {
       ModelBroker broker = new ModelBroker(id, world, controller, config, MIN_ISR, SETTINGS);

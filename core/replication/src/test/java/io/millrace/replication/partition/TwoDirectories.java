@@ -237,10 +237,10 @@ public final class TwoDirectories extends QuietHost {
     repairs.add(range);
   }
 
-  /// A broker with default settings, whose partition is in [#FIRST].
+  /// A broker with write caching, whose partition is in [#FIRST].
   public static TwoDirectories start(VirtualWorld world) {
     try {
-      return new TwoDirectories(world, LogConfig.DEFAULTS, FIRST);
+      return new TwoDirectories(world, Assigned.CACHING, FIRST);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

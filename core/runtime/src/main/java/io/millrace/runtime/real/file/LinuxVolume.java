@@ -22,7 +22,8 @@ final class LinuxVolume implements Volume {
   /// Others, such as FUSE, may return without having synced anything.
   private static final Set<String> TRUSTED = Set.of("ext4", "xfs", "btrfs");
 
-  private static final Map<Object, LinuxVolume> BY_DEVICE = new HashMap<>();
+  /// Null for a file system that is not trusted.
+  private static final Map<Object, @Nullable LinuxVolume> BY_DEVICE = new HashMap<>();
 
   private final Object device;
   private final int descriptor;
@@ -41,10 +42,14 @@ final class LinuxVolume implements Volume {
       return null;
     }
     Object device = device(directory);
-    if (!BY_DEVICE.containsKey(device) && isTrusted(directory)) {
-      int descriptor = LibC.open(directory, LibC.O_RDONLY);
-      if (descriptor >= 0) {
-        BY_DEVICE.put(device, new LinuxVolume(device, descriptor));
+    if (!BY_DEVICE.containsKey(device)) {
+      if (!isTrusted(directory)) {
+        BY_DEVICE.put(device, null);
+      } else {
+        int descriptor = LibC.open(directory, LibC.O_RDONLY);
+        if (descriptor >= 0) {
+          BY_DEVICE.put(device, new LinuxVolume(device, descriptor));
+        }
       }
     }
     return BY_DEVICE.get(device);
