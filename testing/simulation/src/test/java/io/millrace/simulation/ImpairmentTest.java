@@ -3,6 +3,7 @@ package io.millrace.simulation;
 import static io.millrace.simulation.SteadyCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.simulation.client.producer.SteadyClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.virtual.DiskFaults;
@@ -11,11 +12,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// With default timers, leadership leaves an impaired broker and returns, without further changes.
 @ExtendWith(InRunLoader.class)
 class ImpairmentTest {
+  private static final long MS = SECOND / 1_000;
+
   private SteadyCluster stage;
   private SimulatedCluster cluster;
   private SimulatedNode target;
@@ -90,6 +94,60 @@ class ImpairmentTest {
     cluster.nodes().forEach(ImpairmentTest::slowDown);
     run(20);
     cluster.nodes().forEach(node -> faults(node).calm());
+    run(10);
+    assertThat(leaderChangesUntilReturn()).isZero();
+  }
+
+  /// The other brokers' disks are fast, and the active controller's disk is among the targets.
+  @ParameterizedTest
+  @CsvSource({"1, 2", "2, 10", "3, 30"})
+  void ordinarySyncsAndTheirStallsMoveNothing(int seed, int syncMs) {
+    start(seed);
+    faults(target).syncNanos(syncMs * MS);
+    for (int i = 0; i < 3; i++) {
+      run(4);
+      // Only syncs take until the end.
+      faults(target).syncNanos(30 * MS).slow(200, stage.world.nanos() + 2 * SECOND);
+      run(2);
+      faults(target).syncNanos(syncMs * MS);
+    }
+    run(4);
+
+    assertThat(stage.longestGapMs()).isBetween(1_500L, 2_500L);
+    assertThat(cluster.fewestInSync()).isEqualTo(3);
+    assertThat(leaderChangesUntilReturn()).isZero();
+  }
+
+  @Test
+  void aDiskWithVerySlowSyncsLeavesTheIsrAndTheClientsWaitLess() {
+    start(1);
+    faults(target).syncNanos(600 * MS);
+    expectHandoverAfter(15);
+
+    stage.clients.forEach(SteadyClient::forgetGaps);
+    run(5);
+    assertThat(stage.longestGapMs()).isLessThan(100);
+  }
+
+  @Test
+  void verySlowSyncsMoveNothingIfTheIsrNeedsTheReplica() {
+    start(1);
+    faults(cluster.nodes().getLast()).hang(Path.of("/"), Long.MAX_VALUE / 2);
+    stage.await("the ISR shrinks", () -> cluster.fewestInSync() == 2);
+    run(2);
+    var leads = cluster.leads(target);
+
+    faults(target).syncNanos(600 * MS);
+    run(20);
+    assertThat(cluster.leads(target)).isPositive().isEqualTo(leads);
+  }
+
+  @Test
+  void nothingMovesIfAllSyncsAreVerySlow() {
+    start(1);
+    cluster.nodes().forEach(node -> faults(node).syncNanos(600 * MS));
+    run(20);
+    cluster.nodes().forEach(node -> faults(node).syncNanos(MS));
     run(10);
     assertThat(leaderChangesUntilReturn()).isZero();
   }

@@ -4,19 +4,23 @@ import io.millrace.runtime.Clock;
 import io.millrace.runtime.DiskMonitor;
 import io.millrace.runtime.World;
 import java.nio.file.Path;
-import java.util.function.BooleanSupplier;
 
 /// Decides whether one directory hangs or is slow. Ordinary calls raise a suspicion, and probes
 /// confirm it: a long sync may only be a large one. A healthy directory is never probed.
+///
+/// A finding moves leaders, and costs a copy in the ISR. Syncs are slow on ordinary disks too, and
+/// pause on busy ones, so they have higher thresholds than other calls.
 ///
 /// Each finding takes several consecutive ticks, so a process pause causes none. Owned by one loop.
 public final class DiskWatch {
   private static final long MS = 1_000_000;
   private static final long SUSPECT_NANOS = 5 * MS;
   private static final long SLOW_NANOS = 25 * MS;
+  private static final long SUSPECT_SYNC_NANOS = 10 * SUSPECT_NANOS;
+  private static final long SLOW_SYNC_NANOS = 10 * SLOW_NANOS;
   private static final long SLOW_FOR_NANOS = 5_000 * MS;
   private static final long STALL_NANOS = 1_000 * MS;
-  private static final long BACKGROUND_STALL_NANOS = 4_000 * MS;
+  private static final long SYNC_STALL_NANOS = 4_000 * MS;
 
   /// While probes succeed, one long sync is more likely to be large than to hang.
   private static final long SINGLE_SYNC_STALL_NANOS = 15_000 * MS;
@@ -24,10 +28,25 @@ public final class DiskWatch {
   private static final long PROBE_INTERVAL_NANOS = 500 * MS;
   private static final int CONFIRMATIONS = 3;
 
+  /// The acknowledgements that depend on the directory's syncs.
+  public interface Acknowledgements {
+    Acknowledgements NONE = new Acknowledgements() {};
+
+    /// Whether some wait for this directory, and would not if its replicas left their ISRs.
+    default boolean canAvoidSyncs() {
+      return false;
+    }
+
+    /// Whether one has been waiting for the same sync since the previous call.
+    default boolean areBlocked() {
+      return false;
+    }
+  }
+
   private final Clock clock;
   private final DiskMonitor monitor;
   private final DiskProbe probe;
-  private final BooleanSupplier awaitsSyncs;
+  private final Acknowledgements acks;
   private final HoldDown stalled = new HoldDown();
   private final HoldDown slow = new HoldDown();
   private int stalledTicks;
@@ -40,12 +59,11 @@ public final class DiskWatch {
   private long sustainedNanos;
   private long pendingNanos;
 
-  /// @param awaitsSyncs whether acknowledgements wait for this directory's syncs
-  public DiskWatch(World world, Path directory, DiskMonitor monitor, BooleanSupplier awaitsSyncs) {
+  public DiskWatch(World world, Path directory, DiskMonitor monitor, Acknowledgements acks) {
     this.clock = world.clock();
     this.monitor = monitor;
     this.probe = new DiskProbe(world, directory, monitor);
-    this.awaitsSyncs = awaitsSyncs;
+    this.acks = acks;
     this.probedNanos = clock.nanos();
   }
 
@@ -99,28 +117,27 @@ public final class DiskWatch {
       return true;
     }
     long syncNanos = sample.pendingSyncNanos();
-    if (syncNanos < STALL_NANOS) {
-      return false;
-    }
-    return awaitsSyncs.getAsBoolean()
-        ? probe.pendingNanos() >= STALL_NANOS || syncNanos >= SINGLE_SYNC_STALL_NANOS
-        : probe.pendingNanos() >= BACKGROUND_STALL_NANOS;
+    return (syncNanos >= STALL_NANOS && probe.pendingNanos() >= SYNC_STALL_NANOS)
+        || (syncNanos >= SINGLE_SYNC_STALL_NANOS && acks.areBlocked());
   }
 
   private static int count(int consecutive, long latencyNanos) {
     return latencyNanos < 0 ? consecutive : latencyNanos < SUSPECT_NANOS ? 0 : consecutive + 1;
   }
 
-  /// A busy disk has slow syncs. They matter only if clients wait for them.
+  /// A busy disk has slow syncs. They matter only if a handover would shorten the clients' wait.
   private long relevant(long syncNanos) {
-    return syncNanos < SUSPECT_NANOS || awaitsSyncs.getAsBoolean() ? syncNanos : 0;
+    return syncNanos < 0 || (syncNanos >= SUSPECT_SYNC_NANOS && acks.canAvoidSyncs())
+        ? syncNanos
+        : 0;
   }
 
   private void onProbe(DiskProbe.Result result) {
-    long latency = Math.max(result.latencyNanos(), relevant(result.syncNanos()));
+    long syncNanos = relevant(result.syncNanos());
+    long latency = Math.max(result.latencyNanos(), syncNanos);
     probedNanos = result.endNanos();
     probeLatencyNanos = latency < SUSPECT_NANOS ? 0 : latency;
-    if (latency < SLOW_NANOS) {
+    if (result.latencyNanos() < SLOW_NANOS && syncNanos < SLOW_SYNC_NANOS) {
       slowProbes = 0;
     } else if (slowProbes++ == 0) {
       slowSinceNanos = probedNanos - latency;

@@ -6,7 +6,6 @@ import io.millrace.directories.health.DiskWatch;
 import io.millrace.log.hosted.Impairment;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.metadata.impairment.DirectoryCondition;
-import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskMonitor;
@@ -24,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
@@ -70,12 +68,7 @@ public final class DiskSupervisor implements FeatureInstance {
     for (LogDirectory directory : broker.partitions().directories().directories()) {
       var watch =
           new DiskWatch(
-              world,
-              directory.path(),
-              directory.monitor(),
-              () ->
-                  partitionsIn(directory)
-                      .anyMatch(it -> it.hosted().log().config().syncsBeforeAck()));
+              world, directory.path(), directory.monitor(), new SyncedReplicas(broker, directory));
       watches.put(directory, watch);
       directory.onImpairmentChange(() -> loop.execute(() -> onChange(directory)));
       if (directory.path().equals(metadataDirectory)) {
@@ -85,7 +78,8 @@ public final class DiskSupervisor implements FeatureInstance {
     metadataWatch =
         shared != null
             ? shared
-            : new DiskWatch(world, metadataDirectory, metadataMonitor, () -> false);
+            : new DiskWatch(
+                world, metadataDirectory, metadataMonitor, DiskWatch.Acknowledgements.NONE);
   }
 
   /// The monitor of a metadata directory that is no log directory. Call it before the log is
@@ -94,11 +88,6 @@ public final class DiskSupervisor implements FeatureInstance {
     return !config.roles().broker() || config.logDirs().contains(config.metadataLogDir())
         ? DiskMonitor.NONE
         : disk.monitor(config.metadataLogDir(), new DiskMonitor.Owner() {});
-  }
-
-  private Stream<Partition> partitionsIn(LogDirectory directory) {
-    return broker.partitions().table().partitions().stream()
-        .filter(partition -> partition.hosted().directory() == directory);
   }
 
   @Override
