@@ -46,6 +46,11 @@ public interface Facts {
     return false;
   }
 
+  /// Whether all brokers are known to sync before they acknowledge, unless a topic opts out.
+  default boolean allBrokersSync() {
+    return false;
+  }
+
   /// The fenced brokers; empty if they are unknown.
   default List<Integer> stoppedBrokers() {
     return List.of();

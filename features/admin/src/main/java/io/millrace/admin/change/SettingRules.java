@@ -111,8 +111,7 @@ public final class SettingRules {
     if (settings.lowers(RegionSettings.MIN_IN_SYNC_RACKS)) {
       details.add("A record can be acknowledged with copies in fewer regions.");
     }
-    if (settings.raises(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG)
-        || settings.raises(TopicConfig.FLUSH_MS_CONFIG)) {
+    if (SyncRules.weakens(settings)) {
       details.add("A power failure can lose more acknowledged records.");
     }
     if ((settings.lowers(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)

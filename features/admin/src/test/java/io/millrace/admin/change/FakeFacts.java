@@ -21,6 +21,12 @@ final class FakeFacts implements Facts {
           "delete",
           "min.insync.replicas",
           "2",
+          "flush.messages",
+          "9223372036854775807",
+          "flush.ms",
+          "9223372036854775807",
+          "write.caching",
+          "false",
           "change.consent.required",
           "false");
 
@@ -28,6 +34,7 @@ final class FakeFacts implements Facts {
   final SortedMap<String, String> deadLetterTopics = new TreeMap<>();
   boolean hasLeader = true;
   boolean topicsExist = true;
+  boolean allBrokersSync = true;
   short featureLevel = 2;
   long trashRetentionMs = 86_400_000;
 
@@ -56,6 +63,11 @@ final class FakeFacts implements Facts {
     return topics().stream()
         .filter(it -> AddedTopicSettings.requiresConsent(overrides(Resources.topic(it))))
         .toList();
+  }
+
+  @Override
+  public boolean allBrokersSync() {
+    return allBrokersSync;
   }
 
   @Override

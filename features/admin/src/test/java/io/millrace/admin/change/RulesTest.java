@@ -10,6 +10,8 @@ import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.DeadLetterSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
@@ -42,6 +44,8 @@ class RulesTest {
           elect-unclean t 0                                     | loses-records     | new leader lacks
           configure-topic t unclean.leader.election.enable=TRUE | loses-records     | can become the leader
           configure-topic t min.insync.replicas=1               | weakens-guarantee | fewer copies
+          configure-topic t write.caching=true                  | weakens-guarantee | power failure
+          configure-broker default write.caching=true           | weakens-guarantee | power failure
           configure-topic t trash.enable=false                  | weakens-guarantee | no longer keeps
           configure-topic tiered remote.storage.enable=false    | loses-records     | cannot be undone
           configure-topic tiered remote.log.copy.disable=true   | weakens-guarantee | Uploads
@@ -119,6 +123,57 @@ class RulesTest {
                 .review(Configure.replacing(TOPIC, Map.of(), facts), facts, IDLE)
                 .requiredConsent())
         .containsExactly("loses-records", "weakens-guarantee");
+  }
+
+  /// A change without a value unsets its key.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # defaults                    | topic                               | resource | change                         | weakens
+          write.caching=true            | write.caching=false                 | topic    | write.caching                  | true
+          write.caching=true            |                                     | topic    | write.caching=true             | false
+                                        | write.caching=true                  | topic    | write.caching                  | false
+                                        | flush.messages=1                    | topic    | write.caching=true             | false
+                                        | flush.messages=1                    | topic    | flush.messages                 | false
+                                        | flush.ms=100                        | topic    | flush.ms=200                   | false
+          write.caching=true            | flush.messages=1                    | topic    | flush.messages                 | true
+          write.caching=true            | flush.ms=100                        | topic    | flush.ms=200                   | true
+          write.caching=true            | flush.ms=100 flush.messages=1       | topic    | flush.ms=200                   | false
+          log.flush.interval.messages=1 |                                     | default  | log.flush.interval.messages    | false
+          log.flush.interval.messages=1 | write.caching=true                  | default  | log.flush.interval.messages    | true
+          log.flush.interval.messages=1 |                                     | default  | write.caching=true             | false
+          log.flush.interval.messages=1 | flush.messages=9                    | default  | write.caching=true             | true
+          """)
+  void onlyAChangeThatLeavesRecordsUnsyncedWeakensDurability(
+      String defaults, String own, String resource, String change, boolean weakens) {
+    facts.settings.put(Resources.CLUSTER, settings(defaults));
+    facts.settings.put(TOPIC, settings(own + " " + CONSENT + "=true"));
+    var configure =
+        new Configure(
+            resource.equals("topic") ? TOPIC : Resources.CLUSTER,
+            settings(change),
+            change.contains("=") ? List.of() : List.of(change));
+
+    assertThat(RULES.review(configure, facts, IDLE).requiredConsent())
+        .hasSize(weakens ? 1 : 0)
+        .allMatch("weakens-guarantee"::equals);
+  }
+
+  @Test
+  void flushSettingsStillMatterWhileABrokerDoesNotSyncByDefault() {
+    facts.settings.put(TOPIC, Map.of("flush.messages", "1"));
+    facts.allBrokersSync = false;
+
+    assertThat(review("configure-topic t flush.messages=2").toString()).contains("power failure");
+  }
+
+  private static Map<String, String> settings(String words) {
+    return Stream.of(String.valueOf(words).split(" "))
+        .map(word -> word.split("=", 2))
+        .filter(parts -> parts.length == 2)
+        .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
   }
 
   @Test

@@ -147,6 +147,11 @@ public final class MetadataFacts implements Facts {
   }
 
   @Override
+  public boolean allBrokersSync() {
+    return image.cluster().brokers().values().stream().allMatch(Capability.SYNCED_WRITES::isIn);
+  }
+
+  @Override
   public String topicId(String topic) {
     return image.topics().getTopic(topic) instanceof TopicImage known ? known.id().toString() : "";
   }
