@@ -23,7 +23,9 @@ record Demand(
   double of(Resource resource) {
     return switch (resource) {
       case DISK_SPACE -> workload.localBytes(tiered) * replicas;
-      case DISK_WRITES, NETWORK_IN -> workload.bytesPerSecond() * replicas;
+      case DISK_WRITES ->
+          workload.bytesPerSecond() * replicas + JournalLoad.of(this).bytesPerSecond();
+      case NETWORK_IN -> workload.bytesPerSecond() * replicas;
       case NETWORK_OUT -> workload.bytesPerSecond() * (fetchers() + (tiered ? 1 : 0));
       case CPU -> cores();
       case HEAP -> partitions * replicas * heapBytesPerReplica();

@@ -26,6 +26,12 @@ final class Hardware {
   @Option(names = "--disk-mb-per-second", paramLabel = "MB/S", description = "Sustained, per disk.")
   double diskMbPerSecond = 250;
 
+  @Option(
+      names = "--disk-sync-ms",
+      paramLabel = "MS",
+      description = "Of one sync; about 0.1 on server NVMe, and 2 on a cloud volume.")
+  double diskSyncMs = 1;
+
   /// The capacity of one node, in the unit of [Demand#of].
   double capacity(Resource resource) {
     return switch (resource) {

@@ -40,6 +40,10 @@ record Requests(Workload workload, long partitions, double replicas, double node
         1 + perConnection * workload.lingerMs / 1_000, perBatch * partitionsPerLeader());
   }
 
+  double batchesPerSecond() {
+    return producePerSecond() * batchesPerRequest();
+  }
+
   private double batchesPerRequest() {
     if (workload.producers == null) {
       return Math.min(messagesPerRequest(), workload.partitionsPerRequest);

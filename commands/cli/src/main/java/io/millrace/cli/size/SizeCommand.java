@@ -54,7 +54,8 @@ public final class SizeCommand implements Callable<Integer> {
     } else {
       both.forEach(this::print);
       console.line("Disk and network follow from the inputs. CPU and heap are extrapolated from");
-      console.line("measurements on two cores (docs/operate/sizing.md). Latency is not modelled.");
+      console.line("measurements on two cores, without syncs (docs/operate/sizing.md).");
+      console.line("Latency is not modelled.");
     }
     return ExitCode.OK;
   }
@@ -122,6 +123,14 @@ public final class SizeCommand implements Callable<Integer> {
           percent(sizing.utilization(resource)),
           sizing.survivesZoneLoss() ? percent(sizing.utilizationAfterZoneLoss(resource)) : "-");
     }
+    if (!workload.writeCaching) {
+      JournalLoad journal = sizing.journal();
+      line(
+          "  journal: %s/s of the disk writes; up to %,.0f syncs (%,.0f operations) a second per disk",
+          ByteCount.text((long) journal.bytesPerSecond()),
+          Math.ceil(journal.syncsPerSecond()),
+          Math.ceil(journal.operationsPerSecond()));
+    }
     if (workload.producers != null) {
       line("  messages per produce request: %,.2f", sizing.messagesPerRequest());
     }
@@ -174,6 +183,9 @@ public final class SizeCommand implements Callable<Integer> {
             "survives_zone_loss", sizing.survivesZoneLoss(),
             "resources", resources,
             "messages_per_request", sizing.messagesPerRequest(),
+            "journal_bytes_per_second", sizing.journal().bytesPerSecond(),
+            "journal_syncs_per_second_per_disk", sizing.journal().syncsPerSecond(),
+            "journal_operations_per_second_per_disk", sizing.journal().operationsPerSecond(),
             "store_bytes", sizing.storeBytes(),
             "cross_zone_bytes_per_second", sizing.crossZoneBytesPerSecond(),
             "cross_zone_bytes_per_second_without_client_rack",

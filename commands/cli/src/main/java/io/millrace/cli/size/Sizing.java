@@ -13,7 +13,7 @@ import java.util.Map;
 ///
 /// The totals give the number of nodes. A replica cannot span disks and a leader cannot span nodes,
 /// so partitions are then added until the busiest disk and node are within their limits too. Both
-/// make requests smaller, which can require further nodes.
+/// make requests and syncs smaller, which can require further nodes.
 record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, long partitions) {
   private static final int MAX_NODES = 1_000_000;
 
@@ -31,7 +31,9 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
         nodes <= MAX_NODES;
         nodes += hardware.zones) {
       Sizing sizing = totals.with((long) nodes, totals.partitions).withEnoughPartitions();
-      if (sizing.fitsHeap() && sizing.nodesFor(Resource.CPU) <= nodes) {
+      if (sizing.fitsHeap()
+          && sizing.nodesFor(Resource.CPU) <= nodes
+          && sizing.nodesFor(Resource.DISK_WRITES) <= nodes) {
         return sizing;
       }
     }
@@ -96,6 +98,10 @@ record Sizing(Workload workload, Hardware hardware, boolean tiered, long nodes, 
     return Arrays.stream(Resource.values())
         .filter(it -> it != Resource.PRODUCER_STATE || workload.producers != null)
         .toList();
+  }
+
+  JournalLoad journal() {
+    return JournalLoad.of(demand(1));
   }
 
   double messagesPerRequest() {

@@ -88,6 +88,9 @@ final class Workload {
   @Option(names = "--tls", description = "Clients and replication use TLS.")
   boolean tls;
 
+  @Option(names = "--write-caching", description = "The topics have write.caching=true.")
+  boolean writeCaching;
+
   boolean isCheckout() {
     return ordersPerMinute != null;
   }

@@ -92,7 +92,8 @@ class SizeCommandTest {
 
   @Test
   void aCheckoutStoresOrdersAndInvoicesAndCommitsAtItsInterval() throws IOException {
-    JsonNode sizing = checkout("--orders-per-minute 600000 --workers 50 --commit-interval 200");
+    JsonNode sizing =
+        checkout("--orders-per-minute 600000 --workers 50 --commit-interval 200 --write-caching");
 
     assertThat(sizing.at("/resources/disk_writes/total").asDouble()).isEqualTo(2 * 1e4 * 250 * 3);
     assertThat(sizing.path("partitions").asInt()).isEqualTo(100);
@@ -136,6 +137,36 @@ class SizeCommandTest {
     String command =
         "size --json --message-bytes 250 --readers 1 --producers 1 --retention-days 1 ";
     return new ObjectMapper().readTree(CommandRun.of((command + options).split(" ")).out());
+  }
+
+  @Test
+  void theJournalWritesEachByteAgainUnlessATopicCachesItsWrites() throws IOException {
+    assertThat(diskWrites("--write-caching")).isEqualTo(3e9);
+    assertThat(diskWrites("")).isBetween(6e9, 7e9);
+    assertThat(diskWrites("--batch-bytes 1000000")).as("bypasses the journal").isEqualTo(3e9);
+    assertThat(untiered("--retention-days 0.01 --cores 64").path("limit").asText())
+        .isEqualTo("disk_writes");
+  }
+
+  @Test
+  void aSlowerDiskMakesFewerSyncs() throws IOException {
+    String operations = "journal_operations_per_second_per_disk";
+
+    assertThat(untiered("--disk-sync-ms 10").path(operations).asDouble()).isEqualTo(200);
+    assertThat(untiered("--disk-sync-ms 2").path(operations).asDouble()).isEqualTo(1_000);
+    assertThat(untiered("--write-caching").path(operations).asDouble()).isZero();
+  }
+
+  @Test
+  void aSmallMessageThatIsSyncedAloneTakesAWholeBlock() throws IOException {
+    String command = "size --json --messages-per-second 10 --message-bytes 100 --batch-bytes 1";
+    JsonNode sizing = new ObjectMapper().readTree(CommandRun.of(command.split(" ")).out());
+
+    assertThat(sizing.path("journal_bytes_per_second").asDouble()).isEqualTo(10 * 3 * 4096);
+  }
+
+  private static double diskWrites(String options) throws IOException {
+    return untiered(options).at("/resources/disk_writes/total").asDouble();
   }
 
   @Test

@@ -51,7 +51,9 @@ class SizingTest {
     double bytes = workload.localBytes(plan.tiered()) / plan.partitions();
     assertFits(name + " partition", rate, workload.partitionMbPerSecond * 1e6);
     assertFits(name + " disk space", onDisk * bytes, 0.8 * hardware.diskTb * 1e12);
-    assertFits(name + " disk writes", onDisk * rate, 0.6 * hardware.diskMbPerSecond * 1e6);
+    double journal = plan.journal().bytesPerSecond() / plan.partitions() / workload.replicas;
+    assertFits(
+        name + " disk writes", onDisk * (rate + journal), 0.6 * hardware.diskMbPerSecond * 1e6);
     assertFits(name + " network in", onNode * rate, 0.6 * hardware.networkGbit * 1e9 / 8);
     double state = workload.producers == null ? 0 : workload.producers * ProducerBudget.ENTRY_BYTES;
     assertFits(name + " heap", onNode * (6_200 + state), 0.5 * hardware.heapGb * 1e9);
