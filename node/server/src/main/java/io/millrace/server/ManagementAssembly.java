@@ -35,6 +35,7 @@ import io.millrace.management.ReplicationFactorChange;
 import io.millrace.management.ScrubOperations;
 import io.millrace.management.SettingReports;
 import io.millrace.management.TrafficReports;
+import io.millrace.management.UnsyncedReports;
 import io.millrace.management.VoterRackProbe;
 import io.millrace.management.clients.ApplicationChecks;
 import io.millrace.management.clients.ClientReports;
@@ -237,6 +238,7 @@ final class ManagementAssembly {
     registry.remote(ApplicationWarning.OPERATION);
     registry.remote(ImpairedDisk.OPERATION);
     registry.remote(UnreadableShard.OPERATION);
+    new UnsyncedReports(configs, image).register(registry);
     Features.ALL.forEach(feature -> feature.registerRemoteOperations(registry));
     registry.remote(BrokerReports.CORRUPT);
     registry.remote(BrokerReports.MISSING_LOGS);
@@ -269,6 +271,7 @@ final class ManagementAssembly {
     var warnings = broker.features().stream().flatMap(it -> it.settingWarnings().stream()).toList();
     new SettingReports(configs, declared, image, world.memory(), audit::lostEvents, warnings)
         .register(registry);
+    new UnsyncedReports(configs, image).register(registry);
     health.register(registry);
     broker.growth().register(registry);
     access.register(registry);

@@ -1,5 +1,7 @@
 package io.millrace.cli.topic;
 
+import io.millrace.admin.health.Observation;
+import io.millrace.admin.report.UnsyncedBrokers;
 import io.millrace.admin.topic.PartitionOffsets;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.toolkit.Console;
@@ -11,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -44,12 +47,22 @@ public final class TopicDescribe extends AdminCommand {
         names.isEmpty() ? Failures.await("topics", admin.listTopics().names()) : names;
     Map<String, KafkaFuture<TopicDescription>> topics =
         new TreeMap<>(admin.describeTopics(wanted).topicNameValues());
+    Observation<UnsyncedBrokers> unsynced = TopicDurability.unsyncedBrokers(admin);
     return each(
-        topics.keySet(), name -> describe(admin, Failures.await("topic " + name, topics, name)));
+        topics.keySet(),
+        name -> describe(admin, Failures.await("topic " + name, topics, name), unsynced));
   }
 
-  private void describe(Admin admin, TopicDescription topic) {
-    Map<String, String> settings = settings(admin, topic.name());
+  private void describe(
+      Admin admin, TopicDescription topic, Observation<UnsyncedBrokers> unsynced) {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+    Config config =
+        Failures.await(
+            "settings of " + topic.name(),
+            admin.describeConfigs(List.of(resource)).values(),
+            resource);
+    Map<String, String> settings = overrides(config);
+    TopicDurability durability = TopicDurability.of(topic, config, unsynced);
     PartitionOffsets first = offsets(admin, topic, OffsetSpec.earliest());
     PartitionOffsets end = offsets(admin, topic, OffsetSpec.latest());
     List<Map<String, Object>> partitions =
@@ -62,9 +75,11 @@ public final class TopicDescribe extends AdminCommand {
       line.put("id", topic.topicId().toString());
       line.put("partitions", partitions);
       line.put("settings", settings);
+      line.put("syncs_before_ack", durability.syncsBeforeAck());
       console.json(line);
     } else {
       console.line(topic.name() + "  id " + topic.topicId());
+      console.line("  syncs before acknowledging: " + durability.text());
       settings.forEach((key, value) -> console.line("  " + key + "=" + value));
       partitions.forEach(this::print);
     }
@@ -85,13 +100,9 @@ public final class TopicDescribe extends AdminCommand {
   }
 
   /// What was set for the topic itself; the cluster's defaults are shown by `config describe`.
-  private static Map<String, String> settings(Admin admin, String topic) {
-    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+  private static Map<String, String> overrides(Config config) {
     Map<String, String> settings = new TreeMap<>();
-    Failures.await(
-            "settings of " + topic, admin.describeConfigs(List.of(resource)).values(), resource)
-        .entries()
-        .stream()
+    config.entries().stream()
         .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
         .forEach(entry -> settings.put(entry.name(), String.valueOf(entry.value())));
     return settings;

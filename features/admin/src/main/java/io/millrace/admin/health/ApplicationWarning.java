@@ -29,7 +29,7 @@ public record ApplicationWarning(
       OPERATION =
           Operation.status(
               "application-warnings",
-              "Saturated loops, groups without progress, open transactions and blocked retention; up to 10 of a kind per broker.",
+              "Saturated loops, slow syncs, groups without progress, open transactions and blocked retention; up to 10 of a kind per broker.",
               Operation.NoParameters.class,
               new TypeReference<>() {});
 

@@ -65,7 +65,7 @@ public record Diagnosis(
         .forEach((check, result) ->
             findings.runOrSkip(
                 check,
-                result,
+                check.equals(UnsyncedHealth.NAME) ? UnsyncedHealth.orUnsupported(result) : result,
                 found -> {
                   found.problems().forEach(findings::add);
                   found.unchecked().forEach(reason -> findings.skip(check, reason));

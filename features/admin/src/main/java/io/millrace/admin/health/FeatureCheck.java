@@ -29,6 +29,7 @@ public record FeatureCheck<Q, R>(
         ConnectHealth.check(UnaryOperator.identity()),
         ClockHealth.check(),
         ImpairedDiskHealth.check(),
+        UnsyncedHealth.check(),
         CoordinatorHealth.check(),
         SettingHealth.check(),
         CertificateHealth.check(),

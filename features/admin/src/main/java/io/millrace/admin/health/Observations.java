@@ -12,13 +12,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /// Collects [Observation]s with Kafka's admin client.
 public final class Observations {
-  static final String UNSUPPORTED = "the broker does not support this check";
+  public static final String UNSUPPORTED = "the broker does not support this check";
 
   /// Enough for three reports that each wait for an unresponsive broker.
   private static final int TIMEOUT_MS = 10_000;
@@ -116,6 +117,8 @@ public final class Observations {
           failure.getMessage() + ": " + cause.getMessage();
       // Other brokers take the name of a management operation for the name of a topic.
       case InvalidTopicException _, TopicAuthorizationException _ -> UNSUPPORTED;
+      // An earlier release has the management API, but not this operation.
+      case ResourceNotFoundException _ -> UNSUPPORTED;
       default -> String.valueOf(failure.getMessage());
     };
   }

@@ -38,6 +38,8 @@ public enum ProblemKind {
   DISK_STALLED(Impact.DEGRADED, Visibility.CLUSTER),
   DISK_SLOW(Impact.DEGRADED, Visibility.CLUSTER),
   BROKER_SLOW(Impact.DEGRADED, Visibility.CLUSTER),
+  SYNC_LATENCY(Impact.ADVISORY, Visibility.CLUSTER),
+  REPLICAS_UNSYNCED(Impact.ADVISORY, Visibility.CLUSTER),
   LOG_MISSING(Impact.OUTAGE, Visibility.CLUSTER),
   LEADER_UNCONFIRMED(Impact.OUTAGE, Visibility.CLUSTER),
   COMMITTED_TRUNCATED(Impact.ADVISORY, Visibility.CLUSTER),

@@ -6,6 +6,7 @@ import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.credential.CertificateStatus;
 import io.millrace.admin.report.ShareLimitUsage;
+import io.millrace.admin.report.UnsyncedBrokers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -21,6 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -206,6 +209,22 @@ class DiagnosisTest {
     features.put(CertificateHealth.NAME, certificatesWithout("timed out"));
     assertThat(judge().strictlyHealthy()).isFalse();
     features.put(CertificateHealth.NAME, Observation.unknown("the request timed out"));
+    assertThat(judge().strictlyHealthy()).isFalse();
+  }
+
+  @Test
+  void aBrokerThatDoesNotSyncIsAWarningThatStopsNoUpgrade() {
+    var found = new UnsyncedBrokers(List.of(2));
+    features.put(UnsyncedHealth.NAME, Observation.of(UnsyncedHealth.check().evaluate(found)));
+    assertThat(judge().problems()).singleElement().matches(it -> it.brokers().equals(List.of(2)));
+    assertThat(judge().strictlyHealthy()).isTrue();
+
+    var refusal = new ResourceNotFoundException("Unknown operation");
+    features.put(UnsyncedHealth.NAME, Observations.await(CompletableFuture.failedFuture(refusal)));
+    assertThat(kinds(judge())).containsExactly("replicas_unsynced");
+    assertThat(judge().strictlyHealthy()).isTrue();
+
+    features.put(UnsyncedHealth.NAME, Observation.unknown("the request timed out"));
     assertThat(judge().strictlyHealthy()).isFalse();
   }
 

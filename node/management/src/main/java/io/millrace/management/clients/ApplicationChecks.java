@@ -9,10 +9,13 @@ import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.LedPartition;
 import io.millrace.admin.report.ReaderPlace;
 import io.millrace.config.ConfigView;
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.hosted.LogDirectory;
 import io.millrace.management.lag.GroupReports;
 import io.millrace.management.lag.LagService;
 import io.millrace.management.lag.LagService.Measurement;
+import io.millrace.management.metrics.ClientRequests;
 import io.millrace.network.request.connection.LoopContext;
 import io.millrace.network.request.connection.RequestPath;
 import io.millrace.runtime.Clock;
@@ -53,6 +56,7 @@ public final class ApplicationChecks implements AutoCloseable {
   private final ConfigView configs;
   private final Clock clock;
   private final GroupHealth groupHealth;
+  private final SyncLatencyHealth syncHealth;
   private final PeriodicTask sampling = new PeriodicTask(SAMPLE_INTERVAL_MS, this::sample);
   private final Set<String> rebalanced = new HashSet<>();
   private boolean isSamplingRebalanced;
@@ -74,6 +78,9 @@ public final class ApplicationChecks implements AutoCloseable {
     this.brokers = brokers;
     this.configs = configs;
     this.clock = clock;
+    this.syncHealth =
+        new SyncLatencyHealth(
+            groups.nodeId(), () -> ClientRequests.produceTimes(path), clock.nanos());
     this.groupHealth =
         new GroupHealth(topic -> {
           LogConfig config = configs.logConfig(topic);
@@ -98,6 +105,16 @@ public final class ApplicationChecks implements AutoCloseable {
   /// So that the first call of `health` already knows how long a group has been stuck.
   private void sample() {
     var _ = lag.withNextRecords().thenComposeAsync(this::updateLeaders, groups.loop());
+    var _ = slowSyncs();
+  }
+
+  private CompletableFuture<List<Problem>> slowSyncs() {
+    LogDirectories directories = transactions.partitions().directories();
+    return syncHealth.problems(
+        directories.directories().stream()
+            .collect(
+                Collectors.toMap(LogDirectory::name, it -> directories.of(it).journalFigures())),
+        clock.nanos());
   }
 
   /// A member can join, hang and leave between two samples. Any thread.
@@ -145,6 +162,7 @@ public final class ApplicationChecks implements AutoCloseable {
     var parts =
         List.of(
             saturatedLoop(),
+            slowSyncs(),
             lag.withArrivals(Arrivals.INTERACTIVE_TOLERANCE_MS)
                 .thenComposeAsync(this::currentGroupProblems, groups.loop()),
             transactions.problems(),

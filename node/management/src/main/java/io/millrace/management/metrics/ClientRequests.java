@@ -5,6 +5,7 @@ import io.millrace.network.request.connection.RequestPath;
 import io.millrace.network.request.traffic.ApiTraffic;
 import io.millrace.network.request.traffic.LoopTraffic;
 import io.millrace.network.request.traffic.TimeCounts;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,6 +20,13 @@ public final class ClientRequests {
   /// @param then runs on the loop that responds last
   public static void gather(RequestPath path, Consumer<Requests> then) {
     LoopFigures.gather(path.connections(), loops -> then.accept(of(loops.traffic())));
+  }
+
+  /// The times of all Produce requests so far, in µs and weighted by their records.
+  public static CompletableFuture<TimeCounts> produceTimes(RequestPath path) {
+    var times = new CompletableFuture<TimeCounts>();
+    LoopFigures.gather(path.connections(), loops -> times.complete(loops.traffic().produceTimes()));
+    return times;
   }
 
   private static Requests of(LoopTraffic traffic) {

@@ -33,7 +33,7 @@ final class Audit {
   Audit(Shape shape) {
     // They are true on an overloaded machine, or of a group whose member restarts often.
     ignoredWarnings.addAll(
-        List.of("clock", "loop_saturated", "hot_partition", "group_rebalancing"));
+        List.of("clock", "loop_saturated", "sync_latency", "hot_partition", "group_rebalancing"));
     if (shape.smallDisks()) {
       ignoredWarnings.addAll(List.of("disk_filling", "trash_evicted"));
     }
@@ -129,6 +129,7 @@ final class Audit {
         .path("problems")
         .valueStream()
         .filter(it -> !ignoredWarnings.contains(kind(it)))
+        .filter(it -> cluster.isUpgraded() || !kind(it).equals("replicas_unsynced"))
         .toList();
   }
 

@@ -1,0 +1,71 @@
+package io.millrace.cli.topic;
+
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.health.Observation;
+import io.millrace.admin.health.Observations;
+import io.millrace.admin.report.UnsyncedBrokers;
+import io.millrace.log.config.LogConfig;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.TopicConfig;
+
+/// Whether all replicas of a topic are known to sync a record before it is acknowledged.
+///
+/// @param text for people
+record TopicDurability(boolean syncsBeforeAck, String text) {
+  private static final int TIMEOUT_MS = 10_000;
+  private static final TopicDurability SYNCED = new TopicDurability(true, "yes");
+
+  /// Blocks.
+  static Observation<UnsyncedBrokers> unsyncedBrokers(Admin admin) {
+    return Observations.await(
+        new ManagementClient(admin, TIMEOUT_MS)
+            .read(UnsyncedBrokers.OPERATION, new NoParameters()));
+  }
+
+  static TopicDurability of(
+      TopicDescription topic, Config settings, Observation<UnsyncedBrokers> unsynced) {
+    LogConfig config = LogConfig.DEFAULTS;
+    for (String key :
+        List.of(LogConfig.WRITE_CACHING, TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG)) {
+      if (settings.get(key) instanceof ConfigEntry entry && entry.value() instanceof String value) {
+        config = config.with(key, value);
+      }
+    }
+    if (!config.syncsBeforeAck()) {
+      return new TopicDurability(false, "no (" + LogConfig.WRITE_CACHING + "=true)");
+    }
+    if (config.flushesEachAppend()) {
+      return SYNCED;
+    }
+    return switch (unsynced) {
+      case Observation.Known<UnsyncedBrokers>(UnsyncedBrokers all) -> ofReplicas(topic, all);
+      case Observation.Unknown<UnsyncedBrokers>(String reason) ->
+          new TopicDurability(
+              false,
+              reason.equals(Observations.UNSUPPORTED)
+                  ? "not on at least one broker (" + UnsyncedBrokers.VERSIONS + ")"
+                  : "unknown (" + reason + ")");
+    };
+  }
+
+  private static TopicDurability ofReplicas(TopicDescription topic, UnsyncedBrokers unsynced) {
+    List<Integer> brokers =
+        topic.partitions().stream()
+            .flatMap(partition -> partition.replicas().stream())
+            .map(Node::id)
+            .filter(unsynced.brokers()::contains)
+            .distinct()
+            .sorted()
+            .toList();
+    return brokers.isEmpty()
+        ? SYNCED
+        : new TopicDurability(
+            false, "not on brokers " + brokers + " (" + UnsyncedBrokers.VERSIONS + ")");
+  }
+}
