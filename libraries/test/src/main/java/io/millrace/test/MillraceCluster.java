@@ -36,6 +36,8 @@ public final class MillraceCluster
   private MillraceCluster(int nodes) {
     this.nodes = nodes;
     settings.put("group.initial.rebalance.delay.ms", "0");
+    // The data is deleted at the end, and a killed node loses none.
+    settings.put("write.caching", "true");
     settings.put("offsets.topic.num.partitions", "3");
     settings.put("transaction.state.log.num.partitions", "3");
   }
