@@ -140,7 +140,7 @@ final class LoadOptions {
   @Option(
       names = {"-c", "--config"},
       paramLabel = "KEY=VALUE",
-      description = "A setting of the topic, e.g. flush.messages=1. Repeatable.")
+      description = "A setting of the topic, e.g. write.caching=true. Repeatable.")
   Map<String, String> settings = new LinkedHashMap<>();
 
   @Option(

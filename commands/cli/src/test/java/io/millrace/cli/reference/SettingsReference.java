@@ -16,7 +16,7 @@ import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 final class SettingsReference {
   private static final List<Section> SECTIONS =
       List.of(
-          new Section("Durability", "write", "internals/log-format.md#the-journal"),
+          new Section("Durability", "write", "operate/disks.md#durability"),
           new Section("Trash", "trash", "operate/trash.md"),
           new Section("Consent", "change", "operate/reviewed-changes.md#consent"),
           new Section("Backups", "backup", "operate/backup.md"),
