@@ -147,7 +147,6 @@ final class ClusterRun {
             this::uncleanElections,
             this::onLeader,
             this::onTruncation);
-    this.regions = new CommittedInRegions(scenario);
     this.content = new MinimumContent(scenario);
     this.timeline = timeline;
     this.leaders = new LeaderStory(timeline);
@@ -164,6 +163,7 @@ final class ClusterRun {
       world.observeDisks(damage);
       cluster.beforeForgetting(damage::onLeaving);
     }
+    this.regions = new CommittedInRegions(scenario, cluster.writeCaching());
     this.clientMachine = world.node(SimulatedCluster.CLIENTS);
     this.clocks = new WallClocks(clientMachine.clock());
     this.answers = new EveryRequestAnswered(world::nanos, new Reach());
@@ -210,7 +210,7 @@ final class ClusterRun {
     if (storms) {
       clients.join(
           List.of(
-              new Storms(clientMachine, cluster, scenario, timeline, world::nanos, this::isQuick)));
+              new Storms(clientMachine, cluster, program, timeline, world::nanos, this::isQuick)));
     }
   }
 
@@ -415,6 +415,7 @@ final class ClusterRun {
       if (assembly.image() instanceof MetadataImage image) {
         redundancy.check(node, image);
         stalls.observe(node.name(), image, world.nanos());
+        cluster.writeCaching().observe(node, image, world.nanos());
       }
     }
   }
@@ -435,6 +436,7 @@ final class ClusterRun {
     clocks.look(cluster.nodes());
     images.look(cluster.nodes());
     synced.look(cluster.nodes());
+    cluster.writeCaching().look(cluster.nodes(), injector::hasRecovered, world.nanos());
     StartingBrokersRefuse.look(cluster.nodes());
     leaders.look(cluster.nodes());
     tiered.ifPresent(TieredWork::look);

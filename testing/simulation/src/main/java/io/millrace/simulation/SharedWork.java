@@ -37,7 +37,6 @@ import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.queue.QueueWork;
-import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Words;
@@ -154,10 +153,6 @@ final class SharedWork {
     Scenario scenario = program.scenario();
     Map<String, String> settings =
         LinkedClusters.remotes(program.topology().clusters(), scenario.nodes());
-    if (scenario.durability() == Durability.PAGE_CACHE) {
-      // A single topic may be synced, and virtual disks are in the heap.
-      settings.put("log.journal.bytes", "262144");
-    }
     if (!scenario.hasDefaultTimers()) {
       settings.putAll(QueueWork.settings(scenario));
       settings.putAll(isTiered(program) ? TieredWork.SETTINGS : Map.of());

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a cluster does while processes are frozen, as SIGSTOP or a machine without time for them
 /// freeze them: they are silent, and their connections stay.
@@ -47,9 +47,9 @@ class FreezeTest {
   private long longestNanos;
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2})
-  void onlySilentNodesAreReplacedAndSoon(long seed) {
-    stage = new SteadyCluster(seed, 3, Map.of());
+  @CsvSource({"1, false", "2, true"})
+  void onlySilentNodesAreReplacedAndSoon(long seed, boolean caching) {
+    stage = new SteadyCluster(seed, 3, Map.of("write.caching", Boolean.toString(caching)));
     world = stage.world;
     cluster = stage.cluster;
     clients = stage.clients;
@@ -59,11 +59,12 @@ class FreezeTest {
     cluster.nodes().forEach(this::freeze);
     assertThat(longestNanos / 1_000_000).as("ms without leaders").isBetween(500L, 2_500L);
     ALL_FROZEN_NANOS.forEach(this::freezeAll);
-    cluster.nodes().forEach(this::keepBusy);
+    cluster.nodes().forEach(node -> keepBusy(node, caching));
   }
 
   /// The active controller's commits wait for its disk, and with them the answers to heartbeats.
-  private void keepBusy(SimulatedNode node) {
+  /// Without write caching, the writes wait too, so the node hands over ([ImpairmentTest]).
+  private void keepBusy(SimulatedNode node, boolean caching) {
     int before = cluster.reigns();
     node.machine().disk().faults().syncNanos(BUSY_SYNC_NANOS);
     long end = world.nanos() + 4 * FREEZE_NANOS;
@@ -73,7 +74,9 @@ class FreezeTest {
     }
     node.machine().disk().faults().syncNanos(CALM_SYNC_NANOS);
     settle(Set.of());
-    assertThat(cluster.reigns()).as("elections").isEqualTo(before);
+    if (caching) {
+      assertThat(cluster.reigns()).as("elections").isEqualTo(before);
+    }
   }
 
   private void freeze(SimulatedNode frozen) {

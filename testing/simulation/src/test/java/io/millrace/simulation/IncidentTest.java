@@ -81,6 +81,11 @@ class IncidentTest {
     check(seed, FaultKind.FULL_TRANSACTION_LOG, "workloads=transactions");
   }
 
+  @Test
+  void noTransactionHangsOnASingleNodeThatCachesAllTopics() {
+    check(2, FaultKind.CACHED_BLACKOUT, "nodes=1 durability=page-cache workloads=transactions");
+  }
+
   private static void check(long seed, FaultKind kind, String options) {
     RunResult result = RUNS.run(seed, "seconds=10 faults=" + Words.of(kind) + " " + options);
     assertThat(result.failure()).as(() -> String.join("\n", result.story())).isEmpty();

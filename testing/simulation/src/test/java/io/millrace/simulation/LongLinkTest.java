@@ -36,12 +36,9 @@ class LongLinkTest {
   private record Result(double roundTrips, double backlogMegabytesPerSecond, int isrChanges) {}
 
   @ParameterizedTest
-  @ValueSource(strings = {"1", "1000000"})
-  void aPipelinedWriteTakesOneRoundTrip(String flushMessages) {
-    Result result =
-        run(
-            Map.of(
-                "log.flush.interval.messages", flushMessages, "replica.lag.time.max.ms", "1500"));
+  @ValueSource(strings = {"false", "true"})
+  void aPipelinedWriteTakesOneRoundTrip(String caching) {
+    Result result = run(Map.of("write.caching", caching, "replica.lag.time.max.ms", "1500"));
     assertThat(result.roundTrips).isBetween(1.0, 1.1);
     assertThat(result.backlogMegabytesPerSecond).isGreaterThan(35);
     assertThat(result.isrChanges).isZero();

@@ -62,7 +62,7 @@ class MinimumContentTest {
   void whatALoneNodeNeverSurvivesIsNotDrawn() {
     Scenario lone = FULL.withNodes(1);
     assertThat(lone.possibleFaults())
-        .doesNotContain(FaultKind.POWER, FaultKind.DISK_ERROR, FaultKind.DISK_FULL)
-        .contains(FaultKind.KILL, FaultKind.BLACKOUT);
+        .doesNotContain(FaultKind.DISK_ERROR, FaultKind.DISK_FULL)
+        .contains(FaultKind.KILL, FaultKind.POWER, FaultKind.BLACKOUT);
   }
 }

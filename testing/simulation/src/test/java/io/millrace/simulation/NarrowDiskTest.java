@@ -19,8 +19,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A producer outruns the disk of one replica. The replica takes records at the disk's rate, and
-/// the clients of other partitions notice nothing.
+/// With write caching, a producer outruns the disk of one replica. The replica takes records at the
+/// disk's rate, and the clients of other partitions notice nothing.
 @ExtendWith(InRunLoader.class)
 class NarrowDiskTest {
 
@@ -46,7 +46,9 @@ class NarrowDiskTest {
   void aReplicaKeepsBelowTheDirtyLimitAndOtherPartitionsNoticeNothing(long seed, String role) {
     Replica replica = Replica.valueOf(role);
     // Fetches are as much smaller than real ones as the limit is.
-    stage = new SteadyCluster(seed, 3, Map.of("replica.fetch.max.bytes", "100000"));
+    stage =
+        new SteadyCluster(
+            seed, 3, Map.of("replica.fetch.max.bytes", "100000", "write.caching", "true"));
     cluster = stage.cluster;
 
     BulkClient bulk = setUp(replica == Replica.LEADER ? (short) 1 : (short) -1);

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -163,6 +164,31 @@ public final class VirtualDisk implements Disk {
             new Holdings.HeldFile(
                 file.path(), file.references(), file.content().equals(entries.find(file.path()))))
         .toList();
+  }
+
+  /// The kernel writes some folders to the device, with their names and all their files. Takes no
+  /// time and leaves no trace.
+  ///
+  /// @param folders selects them by name
+  public void writeBack(Predicate<String> folders) {
+    for (Path file : filesBelow(ROOT)) {
+      for (int depth = 1; depth < file.getNameCount(); depth++) {
+        if (folders.test(file.getName(depth - 1).toString())) {
+          writeBack(file, ROOT.resolve(file.subpath(0, depth)));
+        }
+      }
+    }
+  }
+
+  private void writeBack(Path file, Path folder) {
+    for (Path path = file; path != null && path.startsWith(folder); path = path.getParent()) {
+      if (entries.find(path.resolve("..").normalize()) instanceof Directory parent) {
+        entries.sync(parent);
+      }
+    }
+    if (entries.find(file) instanceof FileContent content) {
+      content.sync(scheduler.now(), scheduler.now());
+    }
   }
 
   // Life and death.

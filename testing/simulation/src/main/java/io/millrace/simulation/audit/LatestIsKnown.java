@@ -2,8 +2,9 @@ package io.millrace.simulation.audit;
 
 import org.apache.kafka.common.TopicPartition;
 
-/// KIP-207: the latest offset that a leader tells is not below what was committed before somebody
-/// asked. A new leader does not know that yet, and says so instead.
+/// The end that a leader reports, as the latest offset or as the high watermark of a fetch, is not
+/// below what was committed before the request was sent. That includes a leader that has just been
+/// elected (KIP-207) or started.
 public final class LatestIsKnown {
 
   private LatestIsKnown() {}

@@ -48,6 +48,7 @@ public final class SimulatedCluster {
   private final Map<String, String> directories;
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private final FaultLog faultLog = new FaultLog();
+  private final WriteCaching writeCaching = new WriteCaching(faultLog);
   private final Map<String, EventLoop> controllerQueues = new TreeMap<>();
   private Consumer<SimulatedNode> onLeaving = _ -> {};
   private int lastId;
@@ -170,9 +171,11 @@ public final class SimulatedCluster {
     nodes.remove(node);
   }
 
-  /// Whether nobody waits long for a sync. Every other pair of seeds with fsync has slow disks.
+  /// Whether nobody waits long for a sync. Every other pair of seeds with fsync and faults has slow
+  /// disks.
   public boolean hasQuickDisks() {
     return scenario.durability() == Durability.PAGE_CACHE
+        || scenario.faults().isEmpty()
         || Math.floorMod(world.seed() / 2, 2) == 0;
   }
 
@@ -308,16 +311,13 @@ public final class SimulatedCluster {
       // By default, a broker whose clock is behind rejects all records, as Kafka does.
       properties.put("log.message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));
     }
-    if (scenario.durability() == Durability.FSYNC) {
-      properties.put("log.flush.interval.messages", "1");
+    if (scenario.durability() == Durability.PAGE_CACHE) {
+      properties.put(WriteCaching.SETTING, "true");
     }
-    // The catalog of remote segments is always synced.
-    if (scenario.durability() == Durability.FSYNC || scenario.isTiered()) {
-      // Rings that are reused every few syncs, or hardly ever; and none.
-      int[] journalKib = {256, 64, 1024, 64, 0};
-      int kib = journalKib[Math.floorMod(world.seed(), journalKib.length)];
-      properties.put("log.journal.bytes", Integer.toString(kib << 10));
-    }
+    // Rings that are reused every few syncs, or hardly ever; and none.
+    int[] journalKib = {256, 64, 1024, 64, 0};
+    int kib = journalKib[Math.floorMod(world.seed(), journalKib.length)];
+    properties.put("log.journal.bytes", Integer.toString(kib << 10));
     if (authenticates()) {
       properties.putAll(ClientRights.settings(host, true));
     }
@@ -351,6 +351,10 @@ public final class SimulatedCluster {
 
   public FaultLog faultLog() {
     return faultLog;
+  }
+
+  public WriteCaching writeCaching() {
+    return writeCaching;
   }
 
   /// Stops the event queues of the controllers for a while. Only in a world with one cluster.

@@ -123,6 +123,10 @@ public final class SimulatedNode {
     return new TreeMap<>(properties);
   }
 
+  @Nullable String property(String key) {
+    return properties.get(key);
+  }
+
   /// Its configuration, as offline commands see it.
   public FormatRequest formatRequest() {
     try {

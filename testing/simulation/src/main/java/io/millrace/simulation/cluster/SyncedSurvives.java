@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
-/// Whatever a log takes for synced survives a power failure. `flush.messages=1` acknowledges by
-/// that, so that a slip is seen without any power failing at the worst moment.
+/// Whatever a log takes for synced survives a power failure. Acknowledgements rely on that, so that
+/// a slip is seen without any power failing at the worst moment.
 ///
 /// Looks at the segments that are appended to, and past the log at what the device has. A segment
 /// with a flipped bit cannot be parsed, and a log with lost files is skipped until its repair.

@@ -140,7 +140,8 @@ public final class SimCommand implements Callable<Integer> {
       names = "--durability",
       paramLabel = "D",
       completionCandidates = Choices.Durabilities.class,
-      description = "${COMPLETION-CANDIDATES} (explored: both).")
+      description =
+          "fsync, or page-cache for write.caching=true on the brokers (explored: one seed in four).")
   @Nullable String durability;
 
   @Option(

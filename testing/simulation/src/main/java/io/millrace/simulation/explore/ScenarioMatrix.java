@@ -22,6 +22,7 @@ public final class ScenarioMatrix {
   private static final int SEEDS_PER_WORKLOAD_RUN = 4;
   private static final int SEEDS_PER_STORM_RUN = 3;
   private static final int SEEDS_PER_REPAIR_RUN = 8;
+  private static final int SEEDS_PER_CACHED_RUN = 4;
   private static final int SEEDS_PER_LONG_RUN = 4;
 
   /// Makes that choice independent of the scenario.
@@ -99,16 +100,15 @@ public final class ScenarioMatrix {
           case 1 -> 5;
           default -> 3;
         };
-    Durability durability = random.nextBoolean() ? Durability.FSYNC : Durability.PAGE_CACHE;
+    Durability durability =
+        random.nextInt(SEEDS_PER_CACHED_RUN) == 0 ? Durability.PAGE_CACHE : Durability.FSYNC;
     int faults = random.nextInt(4);
     FaultKind alone = FaultKind.values()[random.nextInt(FaultKind.general().size())];
     EnumSet<Workload> working = workloads(random);
     boolean spansRegions = random.nextInt(4) == 0 && nodes > 1;
 
     if (base.hasSharedTopics()) {
-      return withSharedTopics(
-          durabilityVaries && random.nextBoolean() ? base.withDurability(durability) : base,
-          random);
+      return withSharedTopics(durabilityVaries ? base.withDurability(durability) : base, random);
     }
     if (topologyVaries
         && workloadsVary

@@ -141,7 +141,7 @@ public final class Shrinker {
       }
     }
     stillFails(program.withScenario(scenario().withRegions(1)));
-    stillFails(program.withScenario(scenario().withDurability(Durability.PAGE_CACHE)));
+    stillFails(program.withScenario(scenario().withDurability(Durability.FSYNC)));
     Set<FaultKind> used =
         program.steps().stream()
             .filter(Step::isFault)

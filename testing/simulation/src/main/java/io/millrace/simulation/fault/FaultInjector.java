@@ -7,7 +7,6 @@ import io.millrace.simulation.client.application.TopicLoad;
 import io.millrace.simulation.cluster.ReplicaStates;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
-import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
@@ -28,9 +27,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The bounds, which make every alarm real:
 ///
-/// - Without fsync, a machine loses its power only while every partition is whole: all replicas in
-///   sync and none still behind since the last loss. A second loss could take what only two had.
-/// - A lone node without fsync never loses its power, and its volume never fails.
+/// - While a topic has `write.caching`, a machine loses its power only if every partition is whole:
+///   all replicas in sync and none still behind since the last loss. A second loss could take what
+///   only two had. If all its replicas lose power, the kernels have just written that topic back;
+///   only [CachedBlackout] loses its records.
+/// - The volume of a lone node never fails.
 /// - A disk fails or fills, or a log directory is lost, only where other replicas go on; one disk
 ///   at a time. The directory with the metadata log dies only with its whole disk.
 /// - One new broker at a time joins or leaves; it leaves when it holds nothing, as the newest image
@@ -255,6 +256,7 @@ public final class FaultInjector {
       case LOST_REPLICAS, RESTORE_FILES -> begin(new SurvivingReplica(context, fault));
       case LOST_BROKER -> begin(new LostBroker(context, fault));
       case LAST_COPY -> begin(new LastCopy(context, fault));
+      case CACHED_BLACKOUT -> begin(new CachedBlackout(context, fault));
       case SECOND_FAILURE -> begin(new SecondFailure(context, fault));
       case COORDINATOR_CLOCK, SUSPEND, UNREADABLE_COMMIT -> begin(new IdleGroup(context, fault));
       case FULL_TRANSACTION_LOG -> begin(new FullTransactionLog(context, fault));
@@ -271,10 +273,12 @@ public final class FaultInjector {
         world.after(fault.lastsNanos(), () -> start(node));
       }
       case POWER -> {
+        writeBackIfAlone(node);
         node.powerOff();
         world.after(fault.lastsNanos(), () -> start(node));
       }
       case REMOUNT -> {
+        writeBackIfAlone(node);
         node.kill();
         node.machine().disk().remount();
         world.after(fault.lastsNanos(), () -> start(node));
@@ -299,7 +303,7 @@ public final class FaultInjector {
       case DISK_FULL -> disks.fill(node, fault);
       case LOW_SPACE -> disks.nearlyFill(node, fault);
       case DEAD_DIRECTORY -> disks.loseDirectory(node, fault);
-      case CLEANUP -> disks.cleanUp(node, fault, scenario.durability() == Durability.FSYNC);
+      case CLEANUP -> disks.cleanUp(node, fault, cluster.writeCaching().isUnused());
       case CORRUPT_JOURNAL -> disks.corruptJournal(node, fault);
       case ABSENT_DIRECTORY -> disks.startWithoutDirectory(node, fault);
       case SILENT_CLIENTS -> disturbances.freezeClients(fault.lastsNanos());
@@ -320,8 +324,7 @@ public final class FaultInjector {
       }
       case UPGRADE -> {
         RollingUpgrade begun =
-            new RollingUpgrade(
-                cluster, scenario.durability(), fault.detail(), world, timeline, () -> healing);
+            new RollingUpgrade(cluster, fault.detail(), world, timeline, () -> healing);
         upgrade = begun;
         begun.start();
       }
@@ -383,6 +386,11 @@ public final class FaultInjector {
         && isMembershipStable();
   }
 
+  /// Whether the cluster has recovered from all faults so far.
+  public boolean hasRecovered() {
+    return isCalm() && activeIncident().isEmpty();
+  }
+
   private boolean diskWasLost() {
     return cluster.nodes().stream().anyMatch(SimulatedNode::hasLostDisk);
   }
@@ -402,7 +410,6 @@ public final class FaultInjector {
     if (activeIncident().filter(it -> it.excludes(fault.kind())).isPresent()) {
       return "an incident is in progress";
     }
-    boolean synced = scenario.durability() == Durability.FSYNC;
     SimulatedNode node = cluster.nodes().get(fault.node());
     return switch (fault.kind()) {
       case RESTORE_DIRECTORY, RESTORE_NODE, RESTORE_METADATA, RESTORE_CLUSTER -> incidentRefusal();
@@ -410,6 +417,8 @@ public final class FaultInjector {
       case WRONG_CLOCK, STALL, HANGING_DISK, PERMANENT_CRASH, PERMANENT_CUT -> incidentRefusal();
       case PERMANENT_FULL_DISK, PERMANENT_SLOW_DISK, PERMANENT_HANGING_DISK -> incidentRefusal();
       case LOST_BROKER, LAST_COPY -> incidentRefusal();
+      case CACHED_BLACKOUT ->
+          done.containsKey(FaultKind.CLOCK_JUMP) ? "timeouts may be late" : incidentRefusal();
       case COORDINATOR_CLOCK, SUSPEND, UNREADABLE_COMMIT, FULL_TRANSACTION_LOG -> incidentRefusal();
       case LOST_REPLICAS, RESTORE_FILES, LOST_QUORUM, SECOND_FAILURE ->
           cluster.nodes().size() > cluster.size() ? "brokers were added" : incidentRefusal();
@@ -419,8 +428,7 @@ public final class FaultInjector {
         if (!node.isUp()) {
           yield "it is down";
         }
-        boolean spare = scenario.nodes() > 1 && othersAreWhole();
-        yield synced || spare ? null : "another replica may be the only one";
+        yield mayLosePower() ? null : "another replica may be the only one";
       }
       case VOTER ->
           voterOut != 0 || diskWasLost()
@@ -495,12 +503,27 @@ public final class FaultInjector {
     }
   }
 
+  private boolean mayLosePower() {
+    return cluster.writeCaching().isUnused() || othersAreWhole();
+  }
+
+  private void writeBackIfAlone(SimulatedNode node) {
+    if (scenario.nodes() == 1) {
+      cluster.writeCaching().writeBack(node, "");
+    }
+  }
+
   private void blackout(Fault fault) {
+    boolean power = fault.detail() % 2 == 0 && mayLosePower();
     for (SimulatedNode node : cluster.nodes()) {
-      if (scenario.durability() == Durability.FSYNC && fault.detail() % 2 == 0) {
-        node.powerOff();
-      } else {
+      if (!power) {
         node.kill();
+      } else if (node.isUp()) {
+        cluster.writeCaching().writeBack(node, "");
+        node.powerOff();
+      } else if (!node.machine().alive()) {
+        // The page cache has outlived its process.
+        node.machine().disk().remount();
       }
     }
     long wait = fault.lastsNanos();

@@ -5,6 +5,7 @@ import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.cluster.WriteCaching;
 import io.millrace.simulation.scenario.Fault;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Words;
@@ -12,6 +13,7 @@ import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
@@ -52,6 +54,7 @@ final class LastCopy extends TopicIncident {
     exclusive = true;
     SimulatedNode survivor = pick(others());
     createOn(steps, List.of(survivor.id(), target.id()));
+    steps.configure(topic, Map.of(WriteCaching.SETTING, "true"));
     for (int rounds = random.nextInt(1, 3); rounds > 0; rounds--) {
       produce(steps);
     }

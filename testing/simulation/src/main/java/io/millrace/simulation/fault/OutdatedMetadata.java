@@ -190,8 +190,6 @@ final class OutdatedMetadata extends ClusterRestore {
     world.objectStores(process -> new VirtualObjectStore(world, process, bucket, weather));
     Map<String, String> settings = new TreeMap<>(TieredWork.SETTINGS);
     settings.put("log.initial.task.delay.ms", "0");
-    // The catalog is synced, and virtual journals of the default size would fill the heap.
-    settings.put("log.journal.bytes", "262144");
     steps.run(() -> cluster.nodes().forEach(node -> node.configure(settings)));
     restartAll();
     // The first tiered topic creates the catalog, which the backup then lists.

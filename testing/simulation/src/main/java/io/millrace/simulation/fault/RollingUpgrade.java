@@ -3,7 +3,6 @@ package io.millrace.simulation.fault;
 import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
-import io.millrace.simulation.scenario.Durability;
 import io.millrace.virtual.VirtualWorld;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +11,7 @@ import java.util.function.BooleanSupplier;
 
 /// All nodes in turn are stopped cleanly and started again with other settings, as an operator does
 /// it: the next one when the last one serves and every partition is whole, or when that takes too
-/// long. Settings change nothing of what clients are promised.
+/// long. Only `write.caching` changes what clients are promised.
 ///
 /// From node to node the settings differ while it lasts: a small fetch meets a large one, a log
 /// that rolls every second one that never does.
@@ -37,7 +36,11 @@ final class RollingUpgrade {
           List.of(
               "log.flush.offset.checkpoint.interval.ms=500", "log.flush.scheduler.interval.ms=500"),
           List.of("metadata.log.max.record.bytes.between.snapshots=2048"),
-          List.of("log.flush.interval.messages=1", "log.flush.interval.messages=20"));
+          List.of(
+              "log.flush.interval.messages=1",
+              "log.flush.interval.messages=20",
+              "write.caching=true",
+              "write.caching=false"));
 
   private final SimulatedCluster cluster;
   private final List<SimulatedNode> nodes;
@@ -52,7 +55,6 @@ final class RollingUpgrade {
   /// @param over whether to leave the rest as it is
   RollingUpgrade(
       SimulatedCluster cluster,
-      Durability durability,
       int choice,
       VirtualWorld world,
       Timeline timeline,
@@ -62,11 +64,11 @@ final class RollingUpgrade {
     this.world = world;
     this.timeline = timeline;
     this.over = over;
-    this.settings = choose(durability, cluster.hasQuickDisks(), choice);
+    this.settings = choose(cluster.hasQuickDisks(), choice);
     this.first = choice % nodes.size();
   }
 
-  static Map<String, String> choose(Durability durability, boolean quickDisks, int choice) {
+  static Map<String, String> choose(boolean quickDisks, int choice) {
     Map<String, String> chosen = new TreeMap<>();
     int left = choice;
     for (List<String> row : CHOICES) {
@@ -80,9 +82,6 @@ final class RollingUpgrade {
     if (!quickDisks) {
       // Each new segment costs some ten syncs: a slow disk would never come to an end.
       chosen.remove("log.roll.ms");
-    }
-    if (durability == Durability.FSYNC) {
-      chosen.put("log.flush.interval.messages", "1");
     }
     return chosen;
   }

@@ -40,7 +40,7 @@ public record Effects(Set<String> names) {
       Stream.of(Sequence.values()).collect(Collectors.toMap(Words::of, Sequence::effects));
   private static final List<String> CLIENTS = Words.all(ClientKind.class);
   private static final Set<FaultKind> SINGLE_NODE_FAULTS =
-      Scenario.parse("nodes=1 durability=fsync workloads=mixed")
+      Scenario.parse("nodes=1 workloads=mixed")
           .withFaults(Set.of(FaultKind.values()))
           .possibleFaults();
   private static final int MAX_SERIAL_FAULTS = 5;
@@ -131,11 +131,6 @@ public record Effects(Set<String> names) {
 
   boolean needReplicas() {
     return has("replicas") || !SINGLE_NODE_FAULTS.containsAll(faults());
-  }
-
-  /// A single node survives the loss of its page cache only if it syncs each write.
-  boolean needSyncs() {
-    return !needReplicas() && (has("power") || has("remount"));
   }
 
   /// Until a cluster has recovered from the fault.

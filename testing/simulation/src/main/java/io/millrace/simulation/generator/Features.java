@@ -1,6 +1,7 @@
 package io.millrace.simulation.generator;
 
 import io.millrace.metadata.placement.ReplicaPeers;
+import io.millrace.simulation.cluster.WriteCaching;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Durability;
@@ -28,9 +29,9 @@ public final class Features {
     TESTS.put("tiering", anyTopic(Program.SharedTopic::isTiered));
     TESTS.put("retention", anyTopic(topic -> topic.settings().has("retention.ms")));
     TESTS.put(
-        "sync",
-        anyTopic(topic -> topic.settings().has("flush.messages"))
-            .or(program -> program.scenario().durability() == Durability.FSYNC));
+        "write-caching",
+        anyTopic(topic -> topic.settings().is(WriteCaching.SETTING, "true"))
+            .or(program -> program.scenario().durability() == Durability.PAGE_CACHE));
   }
 
   private Features() {}

@@ -72,9 +72,9 @@ public final class Programs {
             .withTopology(effects.topology().orElseThrow())
             .withFaults(Set.copyOf(effects.faults()))
             .withDurability(
-                effects.needSyncs() || (effects.has("sync") && seed % 2 == 0)
-                    ? Durability.FSYNC
-                    : Durability.PAGE_CACHE);
+                effects.has("write-caching") && seed % 2 == 0
+                    ? Durability.PAGE_CACHE
+                    : Durability.FSYNC);
     if (effects.needReplicas()) {
       scenario = scenario.withNodes(effects.nodes()).withRegions(effects.has("regions") ? 3 : 1);
     }
@@ -199,8 +199,10 @@ public final class Programs {
     if (tiered) {
       settings += " remote.storage.enable=true " + tierSettings(name, compacted);
     }
-    if (selects(random, 5) || required.has("sync")) {
-      settings += " flush.messages=1";
+    if (scenario.durability() == Durability.FSYNC) {
+      settings += selects(random, 6) || required.has("write-caching") ? " write.caching=true" : "";
+    } else if (selects(random, 3) || (required.has("write-caching") && random.oneIn(3))) {
+      settings += random.of(List.of(" write.caching=false", " flush.messages=1"));
     }
     int partitions = required.equals(Effects.NONE) ? partitions(name, compacted, tiered) : 4;
     return new Program.SharedTopic(name, partitions, Options.parse(settings));

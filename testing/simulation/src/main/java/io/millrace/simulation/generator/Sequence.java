@@ -195,6 +195,16 @@ enum Sequence {
       1500-2000 missing-file node=A
       500-2000 incremental-alter-configs topic=events set=remote.log.copy.disable=false
       """),
+  /// Syncing covers the earlier records of a topic, which gets no later ones before a blackout.
+  SYNCING_ENABLED(
+      2,
+      "write-caching",
+      """
+      0-0 incremental-alter-configs topic=events set=max.message.bytes=0
+      300-600 incremental-alter-configs topic=events set=write.caching=false
+      2000-2500 blackout detail=0
+      500-1000 incremental-alter-configs topic=events set=max.message.bytes=1048588
+      """),
   /// Fetch sessions may be evicted after two idle minutes.
   IDLE_SESSIONS(
       1,

@@ -42,7 +42,7 @@ public final class ShortPrograms {
                   new Kind("compaction", 16),
                   new Kind("tiering", 16),
                   new Kind("retention", 6),
-                  new Kind("sync", 6),
+                  new Kind("write-caching", 10),
                   new Kind("replicas", 4),
                   new Kind("regions", 1),
                   new Kind("many-brokers", 1)),

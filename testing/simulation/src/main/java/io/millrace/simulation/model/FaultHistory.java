@@ -79,13 +79,19 @@ public final class FaultHistory {
     return logs.get(cluster) instanceof FaultLog log ? log.damages().stream() : Stream.empty();
   }
 
-  /// What this fault was seen to destroy.
+  /// What this fault was seen to destroy. A power failure counts only for a topic that opted out of
+  /// syncing.
   Stream<Damage> damages(String cluster, Injection fault) {
     return damages(cluster)
+        .filter(it -> fault.kind().destroysFiles(hadWriteCaching(cluster, it.partition().topic())))
         .filter(it ->
             (it.node() == fault.fault().node() || fault.kind() == FaultKind.MEMBERSHIP)
                 && fault.fromNanos() <= it.nanos()
                 && it.nanos() < recoveredNanos(fault));
+  }
+
+  private boolean hadWriteCaching(String cluster, String topic) {
+    return logs.get(cluster) instanceof FaultLog log && log.hadWriteCaching(topic);
   }
 
   Stream<Injection> replacements(String cluster) {

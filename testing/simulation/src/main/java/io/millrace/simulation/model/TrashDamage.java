@@ -3,7 +3,6 @@ package io.millrace.simulation.model;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.FaultLog.Damage;
-import io.millrace.simulation.scenario.FaultLog.Injection;
 import io.millrace.simulation.scenario.FaultLog.Restore;
 import io.millrace.simulation.scenario.Scenario;
 import java.util.Collections;
@@ -44,7 +43,8 @@ final class TrashDamage {
     Scenario scenario = end.program.scenario();
     Removal first = Collections.min(removals, Comparator.comparingLong(Removal::sentNanos));
     List<Damage> damages =
-        destructiveFaults(end, cluster)
+        end.faults
+            .in(cluster)
             .filter(it ->
                 write.beganNanos < it.untilNanos()
                     && first.sentNanos() < FaultHistory.recoveredNanos(it))
@@ -113,12 +113,6 @@ final class TrashDamage {
         || !damage.partition().topic().equals(write.topic());
   }
 
-  private static Stream<Injection> destructiveFaults(FinalState end, String cluster) {
-    return end.faults
-        .in(cluster)
-        .filter(it -> it.kind().destroysFiles(end.program.scenario().durability()));
-  }
-
   private static List<Integer> reassignedSizes(
       FinalState end, TopicPartition partition, String cluster) {
     return end.operator
@@ -149,7 +143,8 @@ final class TrashDamage {
   static boolean explainsFailure(FinalState end, String cluster, String topic) {
     boolean tiered = end.program.topicNames().contains(topic) && end.isTiered(topic);
     return (tiered && end.faults.in(cluster).anyMatch(it -> it.kind().destroysCluster()))
-        || destructiveFaults(end, cluster)
+        || end.faults
+            .in(cluster)
             .flatMap(it -> end.faults.damages(cluster, it))
             .anyMatch(it -> it.partition().topic().equals(topic));
   }

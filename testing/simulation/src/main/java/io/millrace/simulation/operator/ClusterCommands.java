@@ -89,7 +89,8 @@ final class ClusterCommands {
             "alter-broker-configs",
             1,
             Options.parse(
-                "set=num.replica.fetchers=2|log.index.interval.bytes=64|log.cleaner.threads=-1|metadata.restore.confirmed=0"),
+                "set=num.replica.fetchers=2|log.index.interval.bytes=64|log.cleaner.threads=-1|metadata.restore.confirmed=0"
+                    + "|write.caching=true|write.caching=false"),
             call ->
                 call.send(_ ->
                     ShareRequests.configure(

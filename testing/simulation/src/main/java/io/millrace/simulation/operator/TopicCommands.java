@@ -32,6 +32,8 @@ public final class TopicCommands {
               "cleanup.policy=delete",
               "segment.ms=200",
               "flush.messages=1",
+              "write.caching=true",
+              "write.caching=false",
               "max.message.bytes=0",
               "min.insync.replicas=" + Integer.MAX_VALUE,
               "compression.type=gzip",

@@ -6,7 +6,7 @@ import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.client.hostile.HostileClient;
 import io.millrace.simulation.cluster.SimulatedNode;
-import io.millrace.simulation.scenario.Durability;
+import io.millrace.simulation.cluster.WriteCaching;
 import io.millrace.simulation.scenario.Scenario;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +23,11 @@ import org.apache.kafka.metadata.Replicas;
 public final class CommittedInRegions {
 
   private final Scenario scenario;
+  private final WriteCaching caching;
   private final Map<Reign, Long> highWatermarks = new HashMap<>();
 
-  public CommittedInRegions(Scenario scenario) {
+  public CommittedInRegions(Scenario scenario, WriteCaching caching) {
+    this.caching = caching;
     this.scenario = scenario;
   }
 
@@ -77,7 +79,7 @@ public final class CommittedInRegions {
       return true;
     }
     PartitionLog log = replica.hosted().log();
-    return (scenario.durability() == Durability.FSYNC ? log.durableEnd() : log.logEndOffset())
+    return (caching.appliesTo(led.id().topic()) ? log.logEndOffset() : log.durableEnd())
         >= led.highWatermark();
   }
 }

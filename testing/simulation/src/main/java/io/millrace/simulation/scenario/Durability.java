@@ -1,9 +1,9 @@
 package io.millrace.simulation.scenario;
 
-/// When a record counts as stored.
+/// The brokers' setting at their first start. Topics may override it, and steps may change it.
 public enum Durability {
-  /// Kafka's default: in the page caches of the in-sync replicas.
+  /// `write.caching=true`: an acknowledged record is in the page caches of the in-sync replicas.
   PAGE_CACHE,
-  /// `flush.messages=1`: on their devices.
+  /// The default: it is on their devices.
   FSYNC
 }

@@ -11,8 +11,7 @@ public enum FaultKind {
   KILL,
   /// One machine loses its power, and its disk what was not synced, or parts of it.
   POWER,
-  /// Every node at once: killed, or without power where records are synced before they are
-  /// acknowledged.
+  /// Every node at once is killed, or loses power.
   BLACKOUT,
   /// A clean stop, as in a rolling restart.
   RESTART,
@@ -138,7 +137,9 @@ public enum FaultKind {
   /// repairs for the whole run, and needs five nodes.
   LOST_BROKER,
   /// As [#LOST_BROKER], but the only other replica of a partition loses its unsynced records.
-  LAST_COPY;
+  LAST_COPY,
+  /// All nodes lose power, and the unsynced part of a transactional topic with `write.caching`.
+  CACHED_BLACKOUT;
 
   /// The length of a [#SUSPEND] in programs with shared topics. After a day, producer state and the
   /// trash would rightly expire.
@@ -164,7 +165,8 @@ public enum FaultKind {
         STALL,
         HANGING_DISK,
         PERMANENT_CRASH,
-        PERMANENT_CUT);
+        PERMANENT_CUT,
+        CACHED_BLACKOUT);
   }
 
   /// Whether it has several phases. A cluster has one incident at a time. Drawn from a separate
@@ -210,9 +212,11 @@ public enum FaultKind {
   }
 
   /// Whether it can destroy files of its node, and so that node's copy of the trash.
-  public boolean destroysFiles(Durability durability) {
+  ///
+  /// @param writeCaching whether the topic has ever had that setting
+  public boolean destroysFiles(boolean writeCaching) {
     return switch (this) {
-      case POWER, REMOUNT -> durability == Durability.PAGE_CACHE;
+      case POWER, REMOUNT -> writeCaching;
       case DISK_LOSS, DISK_ERROR, DISK_FULL, LOW_SPACE, PERMANENT_FULL_DISK, MEMBERSHIP -> true;
       case DEAD_DIRECTORY, ABSENT_DIRECTORY, CORRUPT_JOURNAL, BIT_FLIP, INDEX_FLIP -> true;
       case RESTORE_DIRECTORY, RESTORE_NODE, MISSING_FILE, SHORT_FILE -> true;

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 
 /// The faults that took effect in one cluster, and the leaders of its shared topics, recorded as
@@ -58,6 +59,16 @@ public final class FaultLog {
   private final List<Restore> restores = new ArrayList<>();
   private final List<ReplicaRestore> replicaRestores = new ArrayList<>();
   private final List<TopicPartition> uncleanElections = new ArrayList<>();
+  private final Set<String> cachedTopics = new TreeSet<>();
+
+  public void onWriteCaching(String topic) {
+    cachedTopics.add(Topology.sharedName(topic));
+  }
+
+  /// Whether the topic with this shared name has ever had `write.caching` in effect.
+  public boolean hadWriteCaching(String topic) {
+    return cachedTopics.contains(topic);
+  }
 
   /// A fault has left the partition only a leader that may lack committed records.
   public void onUncleanElection(TopicPartition partition) {

@@ -31,7 +31,7 @@ public record Scenario(
   public static final Scenario DEFAULT =
       new Scenario(
           3,
-          Durability.PAGE_CACHE,
+          Durability.FSYNC,
           30,
           FaultKind.usual(),
           EnumSet.range(Workload.IDEMPOTENT, Workload.CONSUMER_GROUP),
@@ -104,7 +104,7 @@ public record Scenario(
   }
 
   /// The kinds without those that this configuration never survives: a lone node has nobody who
-  /// goes on without its disk, and without fsync nobody who has what its power failure takes.
+  /// goes on without its disk.
   public Set<FaultKind> possibleFaults() {
     EnumSet<FaultKind> possible = copy(FaultKind.class, faults);
 
@@ -118,7 +118,8 @@ public record Scenario(
               && !kind.destroysCluster()
               && kind != FaultKind.EMPTY_CLUSTER
               && kind != FaultKind.SUSPEND
-              && kind != FaultKind.FULL_TRANSACTION_LOG);
+              && kind != FaultKind.FULL_TRANSACTION_LOG
+              && kind != FaultKind.CACHED_BLACKOUT);
       possible.remove(FaultKind.CORRUPT_JOURNAL);
       possible.remove(FaultKind.ABSENT_DIRECTORY);
       possible.remove(FaultKind.DISK_ERROR);
@@ -131,10 +132,6 @@ public record Scenario(
       possible.remove(FaultKind.READ_ERROR);
       possible.remove(FaultKind.INDEX_FLIP);
       possible.remove(FaultKind.SLOW_LINK);
-      if (durability == Durability.PAGE_CACHE) {
-        possible.remove(FaultKind.POWER);
-        possible.remove(FaultKind.REMOUNT);
-      }
     }
     if (nodes < MAX_VOTERS || spansRegions()) {
       // A lost replica may have no legal target.

@@ -37,8 +37,15 @@ public final class UnreadableScenes {
 
   private UnreadableScenes() {}
 
+  /// Otherwise the journal's replay would repair the last batches before recovery reads them.
+  private static final Map<String, String> NO_JOURNAL = Map.of("log.journal.bytes", "0");
+
   private static CoordinatorCluster filled(int nodes) {
-    var cluster = new CoordinatorCluster(nodes, Map.of());
+    return filled(nodes, Map.of());
+  }
+
+  private static CoordinatorCluster filled(int nodes, Map<String, String> settings) {
+    var cluster = new CoordinatorCluster(nodes, settings);
     cluster.commit("a", 1);
     cluster.commit("a", 2);
     cluster.commit("b", 3);
@@ -109,7 +116,7 @@ public final class UnreadableScenes {
   }
 
   public static void theRemedyRemovesDamageThatRecoveryFound() throws IOException {
-    var cluster = filled(1);
+    var cluster = filled(1, NO_JOURNAL);
     SimulatedNode node = cluster.leader(OFFSETS);
     // After a kill, recovery reads only headers.
     damageSecondBatch(node, OFFSETS, Defect.MAGIC);
@@ -148,7 +155,7 @@ public final class UnreadableScenes {
   }
 
   public static void theRemedyWorksIfRecoveryFindsEveryCopyDamaged() throws IOException {
-    var cluster = filled(3);
+    var cluster = filled(3, NO_JOURNAL);
     for (SimulatedNode node : cluster.nodes()) {
       damageSecondBatch(node, OFFSETS, Defect.MAGIC);
       node.kill();

@@ -54,9 +54,16 @@ class ScenarioMatrixTest {
   }
 
   @Test
+  void mostSeedsSyncByDefault() {
+    assertThat(LongStream.range(0, SEEDS).mapToObj(matrix::of))
+        .filteredOn(it -> it.durability() == Durability.PAGE_CACHE)
+        .hasSizeBetween(SEEDS / 5, SEEDS / 3);
+  }
+
+  @Test
   void everyKindOfFaultComesAloneWithBothDurabilities() {
     Set<String> alone = new TreeSet<>();
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed = 0; seed < 4 * SEEDS; seed++) {
       Scenario scenario = matrix.of(seed);
       if (scenario.nodes() == 3 && scenario.faults().size() <= 2) {
         scenario.faults().forEach(kind -> alone.add(kind + " " + scenario.durability()));

@@ -77,7 +77,7 @@ class ShrinkerTest {
 
     assertThat(small.toString().lines().skip(1))
         .containsExactly(
-            "scenario nodes=1 durability=page-cache seconds=2 faults=none workloads=none clusters=2",
+            "scenario nodes=1 durability=fsync seconds=2 faults=none workloads=none clusters=2",
             "topic events partitions=4 cleanup.policy=compact",
             "step 0 at 1 west links/failover link=east-west");
   }

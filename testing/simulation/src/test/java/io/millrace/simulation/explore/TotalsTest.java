@@ -35,7 +35,7 @@ class TotalsTest {
 
   @Test
   void aTableTellsWhatWasCovered() {
-    add("nodes=3 durability=fsync workloads=reader", "", Map.of("KILL", 2, "CLOCK_JUMP", 1));
+    add("nodes=3 durability=page-cache workloads=reader", "", Map.of("KILL", 2, "CLOCK_JUMP", 1));
     add("nodes=3 faults=kill workloads=reader,admin", "Progress: never", Map.of("KILL", 4));
     add("nodes=5 faults=kill,power workloads=none", "", Map.of());
 
@@ -43,7 +43,7 @@ class TotalsTest {
         .contains(
             "| nodes: 3 | 2 | 1 | 1.00 | 7 | 200 |",
             "| nodes: 5 | 1 | 0 | 0.50 | 0 | 100 |",
-            "| durability: fsync | 1 | 0 | 0.50 | 3 | 100 |",
+            "| durability: page-cache | 1 | 0 | 0.50 | 3 | 100 |",
             "| may draw: usual faults | 1 | 0 | 0.50 | 3 | 100 |",
             "| may draw: kill only | 1 | 1 | 0.50 | 4 | 100 |",
             "| may draw: kill and power only | 1 | 0 | 0.50 | 0 | 100 |",

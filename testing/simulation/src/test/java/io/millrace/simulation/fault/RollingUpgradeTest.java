@@ -2,7 +2,6 @@ package io.millrace.simulation.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.simulation.scenario.Durability;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -12,7 +11,7 @@ class RollingUpgradeTest {
 
   private static List<Map<String, String>> choices(boolean quickDisks) {
     return IntStream.range(0, 2_000)
-        .mapToObj(choice -> RollingUpgrade.choose(Durability.FSYNC, quickDisks, choice))
+        .mapToObj(choice -> RollingUpgrade.choose(quickDisks, choice))
         .toList();
   }
 

@@ -99,6 +99,10 @@ final class History {
     east.onInjected(new Fault(0, 0, kind, node, 0, SECOND, 0), tick());
   }
 
+  void enableWriteCaching() {
+    east.onWriteCaching(partition.topic());
+  }
+
   /// A fault that is seen to destroy the node's copy from this offset on.
   void damage(FaultKind kind, int node, long fromOffset) {
     fault(kind, node);

@@ -184,6 +184,9 @@ class ModelTest {
     assertThat(history.model.trash.explainsFailure("east", "events")).isFalse();
 
     history.damage(FaultKind.POWER, 0, 1);
+    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST, first));
+
+    history.enableWriteCaching();
     assertThat(history.judgeTrash(EMPTY_EAST, first))
         .isEqualTo(Map.of("RESTORED", 1L, "TRASH_DESTROYED", 1L));
     assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));

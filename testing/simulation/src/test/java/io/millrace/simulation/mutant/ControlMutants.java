@@ -49,12 +49,12 @@ final class ControlMutants {
                 ANY + "kill,cut,pause",
                 inKafka("controller.PartitionChangeBuilder", "isValidNewLeader")
                     .takes("List.contains", true))
-            .caught(2, Mutant.UNCLEAN),
+            .caught(1, Mutant.UNCLEAN),
         Mutant.of(
                 "a paused leader keeps its lease",
                 "nodes=3 seconds=12 workloads=idempotent,unsafe faults=pause",
                 in("replication.lease.LeaderLease", "isHeld").returns(true))
-            .caught(1, Set.of("ReplacedLeadersLoseNothing")),
+            .caught(3, Set.of("ReplacedLeadersLoseNothing")),
         Mutant.of(
                 "an isolated leader disconnects producers without idempotence",
                 "nodes=3 seconds=20 workloads=at-least-once,unsafe faults=pause,cut",

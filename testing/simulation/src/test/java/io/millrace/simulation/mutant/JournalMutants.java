@@ -56,13 +56,13 @@ final class JournalMutants {
         Mutant.of(
                 "the journal has no claim on what it takes",
                 ONE_SYNCED + "power",
-                in("log.journal.Claim", "create").isEmpty())
+                in("log.journal.Claim", "create").returns(true))
             .caught(1, Mutant.LOST),
         Mutant.of(
                 "a partial repair is acknowledged before its sync",
                 THREE + "corrupt-journal",
                 in("log.RangeWrite", "run").doesNotCall("DiskFile.sync"))
-            .caught(10, Set.of("SyncedSurvives")),
+            .caught(17, Set.of("SyncedSurvives")),
         Mutant.of(
                 "a start believes pages that a failed sync has lost",
                 THREE + "disk-error",

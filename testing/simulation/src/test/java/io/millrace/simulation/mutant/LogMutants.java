@@ -78,7 +78,7 @@ final class LogMutants {
             .caught(1, Mutant.REPEATED),
         Mutant.of(
                 "keeps a torn batch",
-                ANY + "power,kill",
+                "durability=page-cache " + ANY + "power,kill",
                 in("log.segment.SegmentRecovery", "run").passes(false, "scan"))
             .caught(4, Mutant.LOST),
         Mutant.of(

@@ -17,6 +17,7 @@ final class Mutants {
                 LinkMutants.all(),
                 LogMutants.all(),
                 JournalMutants.all(),
+                DurabilityMutants.all(),
                 ControlMutants.all(),
                 IncidentMutants.all(),
                 ExcuseMutants.all(),

@@ -61,7 +61,7 @@ final class ReplicationMutants {
                 ANY + "kill,cut,pause",
                 in("replication.partition.RoleTransitions", "takeOver")
                     .says("NONE", "NOT_LEADER_OR_FOLLOWER"))
-            .caught(2, Mutant.LOST),
+            .caught(6, Mutant.LOST),
         Mutant.of(
                 "takes what it sends for received",
                 // What is acknowledged too early is lost only with the leader, and before the
@@ -110,7 +110,7 @@ final class ReplicationMutants {
             .caught(3, Mutant.SILENT),
         Mutant.of(
                 "does not answer a fetch that finds nothing",
-                ANY + "kill,cut,pause",
+                "durability=page-cache " + ANY + "kill,cut,pause",
                 in("server.api.data.DelayedFetch", "onExpiration").isEmpty())
             .caught(2, Mutant.SILENT),
         Mutant.of(

@@ -19,7 +19,11 @@ public final class BusyLoopScenes {
   private final SimulatedCluster cluster;
 
   private BusyLoopScenes(String layout) {
-    stage = new SteadyCluster(3, layout, Map.of()).start();
+    this(layout, Map.of());
+  }
+
+  private BusyLoopScenes(String layout, Map<String, String> settings) {
+    stage = new SteadyCluster(3, layout, settings).start();
     cluster = stage.cluster;
     stage.makeTopic(3);
     stage.world.runFor(5 * SECOND);
@@ -32,8 +36,10 @@ public final class BusyLoopScenes {
   }
 
   public static void busyLoopsChangeNoIsrAcrossRegions() {
-    var scene = new BusyLoopScenes("nodes=3 regions=3");
-    scene.cluster.nodes().forEach(node -> scene.expectNoChange(List.of(node)));
+    for (String caching : List.of("false", "true")) {
+      var scene = new BusyLoopScenes("nodes=3 regions=3", Map.of("write.caching", caching));
+      scene.cluster.nodes().forEach(node -> scene.expectNoChange(List.of(node)));
+    }
   }
 
   public static void busyNodesReplaceAFrozenOne() {

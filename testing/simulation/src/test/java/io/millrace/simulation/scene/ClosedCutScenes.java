@@ -183,7 +183,7 @@ public final class ClosedCutScenes {
 
   /// A single node that loses its page cache is elected with a shorter log.
   public static void recordsThatTheSourceLostAreSavedAndTheCutStartsAgain() {
-    var pair = new LinkPair(1).mirroring(Map.of());
+    var pair = new LinkPair(1).mirroring(Map.of("write.caching", "true"));
     awaitAtomicity(pair, LinkStatus.WHOLE_TRANSACTIONS);
     List<String> written = new ArrayList<>(List.of("a"));
     pair.await(() -> {

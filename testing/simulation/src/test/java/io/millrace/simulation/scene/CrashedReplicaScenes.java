@@ -59,7 +59,9 @@ public final class CrashedReplicaScenes {
   }
 
   private static ReplicaPair endBoth(int minInSync, String how) {
-    var pair = new ReplicaPair(minInSync, new LinkedClusters(2, 1, Map.of(), "east"));
+    // Otherwise the registration after a power failure would be a clean one.
+    var settings = Map.of("write.caching", "true");
+    var pair = new ReplicaPair(minInSync, new LinkedClusters(2, 1, settings, "east"));
     pair.write(10);
     pair.run(11);
     pair.end(pair.second, how);

@@ -52,8 +52,8 @@ public final class DiskScenes {
                 "/data," + SECOND_DISK,
                 "min.insync.replicas",
                 "1",
-                "log.flush.interval.messages",
-                synced ? "1" : "1000000",
+                "write.caching",
+                Boolean.toString(!synced),
                 "log.journal.bytes",
                 "1048576",
                 "connections.max.idle.ms",
@@ -102,7 +102,7 @@ public final class DiskScenes {
     var clusters =
         new LinkedClusters(1, 3, Map.of("log.dirs", "/data," + SECOND_DISK), "east").start();
     Site site = clusters.site("east");
-    site.createTopic(TOPIC, 2, Map.of());
+    site.createTopic(TOPIC, 2, Map.of("write.caching", "true"));
     Partition leader = site.leaderReplica(VICTIM);
     clusters.await("both followers get frames", () -> leader.leaderFrames().followers() == 2);
     SimulatedNode follower = site.cluster.nodes().get(site.leader(VICTIM).id() % 3);

@@ -106,7 +106,7 @@ public final class FencingScenes {
 
   /// The last controllers would wait in vain for a successor.
   public static void aClusterThatStopsAsAWholeReturnsWithinASecond() {
-    var stage = new SteadyCluster(2, 3, Map.of()).start();
+    var stage = new SteadyCluster(1, 3, Map.of()).start();
     stage.serve(3, 1_000);
     stage.world.runFor(2 * SECOND);
     stage.clients.forEach(SteadyClient::forgetGaps);

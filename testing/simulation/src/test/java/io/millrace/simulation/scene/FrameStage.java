@@ -1,6 +1,5 @@
 package io.millrace.simulation.scene;
 
-import io.millrace.log.config.LogConfig;
 import io.millrace.replication.frame.FrameReader;
 import io.millrace.replication.frame.FrameRequest;
 import io.millrace.replication.frame.FrameStream;
@@ -32,7 +31,7 @@ final class FrameStage {
   static final int EPOCH = 1;
   static final long BROKER_EPOCH = 7;
 
-  final Stage stage = new Stage(LogConfig.DEFAULTS);
+  final Stage stage = new Stage(Stage.CACHED);
   final Partition partition = stage.partition(0);
   final FrameRequest request =
       new FrameRequest(FOLLOWER, BROKER_EPOCH, ReplicationSettings.DEFAULTS);
@@ -67,7 +66,7 @@ final class FrameStage {
         .transitions()
         .apply(
             new LeaderState(leader, epoch, ++partitionEpoch, replicas, isr, false),
-            new TopicSettings(LogConfig.DEFAULTS, 1));
+            new TopicSettings(Stage.CACHED, 1));
   }
 
   /// An ordinary fetch.

@@ -89,7 +89,7 @@ public final class LeaderLeaseScenes {
   }
 
   public static void aQuorumThatCommitsNothingDelaysNoWrite() {
-    var scene = new LeaderLeaseScenes(Map.of());
+    var scene = new LeaderLeaseScenes(Map.of("write.caching", "true"));
     scene.stage.cluster.nodes().forEach(it -> it.machine().disk().faults().syncNanos(20 * SECOND));
     scene.run(4);
     scene.expect(false, 0, 50);

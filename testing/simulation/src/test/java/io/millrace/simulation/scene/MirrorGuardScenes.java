@@ -239,7 +239,7 @@ public final class MirrorGuardScenes {
   }
 
   public static void aGroupIsStillCopiedAfterTheSourceHasLostRecords() {
-    var pair = new LinkPair(1).mirroring(Map.of());
+    var pair = new LinkPair(1).mirroring(Map.of("write.caching", "true"));
     var east = new SiteAdmin(pair.clusters, pair.east);
     var west = new SiteAdmin(pair.clusters, pair.west);
     pair.await(() -> {

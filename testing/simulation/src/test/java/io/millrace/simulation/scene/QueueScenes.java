@@ -18,6 +18,7 @@ import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.virtual.DiskSnapshot;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -159,6 +160,8 @@ public final class QueueScenes {
     for (long firstAccepted : List.of(0L, 1L)) {
       QueueStage queue = new QueueStage().produce(2);
       SimulatedNode node = queue.stage.cluster.nodes().getFirst();
+      node.configure(Map.of("write.caching", "true"));
+      queue.restart();
       DiskSnapshot shorter = node.machine().disk().snapshot();
       var member = queue.produce(4).member("a");
       member.fetch(6);

@@ -2,7 +2,6 @@ package io.millrace.simulation.scene;
 
 import static io.millrace.simulation.scene.Stage.check;
 
-import io.millrace.log.config.LogConfig;
 import io.millrace.replication.limits.ThrottledReplicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.state.IsrProposal;
@@ -16,9 +15,9 @@ public final class RackScenes {
   private static final int[] ALL = {1, 2, 3, 4, 5};
   private static final Map<Integer, String> REGIONS = Map.of(1, "eu", 2, "eu", 3, "us", 4, "ap");
   private static final TopicSettings SETTINGS =
-      new TopicSettings(LogConfig.DEFAULTS, 2, ThrottledReplicas.NONE, ThrottledReplicas.NONE, 2);
+      new TopicSettings(Stage.CACHED, 2, ThrottledReplicas.NONE, ThrottledReplicas.NONE, 2);
 
-  private final Stage stage = new Stage(LogConfig.DEFAULTS);
+  private final Stage stage = new Stage(Stage.CACHED);
   private final Partition partition;
   private int partitionEpoch;
 

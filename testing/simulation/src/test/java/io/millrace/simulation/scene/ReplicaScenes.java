@@ -18,7 +18,6 @@ import io.millrace.runtime.DiskMonitor;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -42,7 +41,7 @@ public final class ReplicaScenes {
   }
 
   private static TopicSettings settings(int minInSync) {
-    return new TopicSettings(LogConfig.DEFAULTS, minInSync);
+    return new TopicSettings(Stage.CACHED, minInSync);
   }
 
   static void fetches(Partition partition, int follower, long offset) {
@@ -66,7 +65,7 @@ public final class ReplicaScenes {
   /// A new leader does not know which of its last records are committed. Who lacks them may not
   /// join the in-sync replicas.
   public static void joinsWithAllOfTheEpoch() {
-    Stage stage = new Stage(LogConfig.DEFAULTS);
+    Stage stage = new Stage(Stage.CACHED);
     stage.fill(10, 1);
     Partition partition = stage.partition(5);
     partition.transitions().apply(led(HERE, 2, 1, HERE, THIRD), settings(1));
@@ -79,7 +78,7 @@ public final class ReplicaScenes {
   /// A replica that is still catching up after a crash marks its log as it stops. A hanging disk
   /// suspends that step before the role has ended, and other steps run meanwhile.
   public static void aRequestArrivesWhileAStopWaitsForTheDisk() {
-    Stage stage = new Stage(LogConfig.DEFAULTS);
+    Stage stage = new Stage(Stage.CACHED);
     stage.fill(1, 1);
     stage.killAndStart();
     Partition partition = stage.partition(0);
@@ -102,7 +101,7 @@ public final class ReplicaScenes {
   /// A replica counts for `min.insync.replicas` when the metadata has it in sync, not while the
   /// leader asks for that.
   public static void countsWhenTheMetadataSaysSo() {
-    Stage stage = new Stage(LogConfig.DEFAULTS);
+    Stage stage = new Stage(Stage.CACHED);
     stage.fill(10, 1);
     Partition partition = stage.partition(0);
     partition.transitions().apply(led(HERE, 2, 1, HERE), settings(2));
@@ -116,7 +115,7 @@ public final class ReplicaScenes {
   /// The controller does not take a replica that is shutting down. The leader forgets the change,
   /// and asks again when the replica fetches next.
   public static void aRefusedJoinIsAskedForAgain() {
-    Stage stage = new Stage(LogConfig.DEFAULTS);
+    Stage stage = new Stage(Stage.CACHED);
     stage.fill(10, 1);
     int[] asked = new int[1];
     stage.reports =
@@ -155,7 +154,7 @@ public final class ReplicaScenes {
 
   /// The leader has changed while a fetch was under way. What the former one sent may be cut.
   public static void anAnswerOfAFormerEpochIsNotTaken() {
-    Stage stage = new Stage(LogConfig.DEFAULTS);
+    Stage stage = new Stage(Stage.CACHED);
     Partition partition = stage.partition(0);
     partition.transitions().apply(led(OTHER, 2, 1, HERE, OTHER), settings(1));
     partition.transitions().apply(led(THIRD, 3, 2, HERE, THIRD), settings(1));
@@ -171,7 +170,7 @@ public final class ReplicaScenes {
   /// This log has epochs 1 and 3, the leader's 1 and 2, and its epoch 2 ends far behind. What they
   /// have in common ends with epoch 1 here (KIP-279).
   public static void aFollowerGoesBackToTheCommonEpoch() {
-    Stage stage = new Stage(LogConfig.DEFAULTS);
+    Stage stage = new Stage(Stage.CACHED);
     stage.fill(10, 1);
     stage.fill(2, 3);
     Partition partition = stage.partition(0);
@@ -183,7 +182,7 @@ public final class ReplicaScenes {
 
   /// Pipelining, P1.
   public static void recordsInFlightAreNotCommitted() {
-    Stage stage = new Stage(LogConfig.DEFAULTS);
+    Stage stage = new Stage(Stage.CACHED);
     stage.fill(10, 1);
     Partition partition = stage.partition(0);
     partition.transitions().apply(led(HERE, 2, 1, HERE, OTHER), settings(2));
@@ -195,7 +194,7 @@ public final class ReplicaScenes {
 
   /// Pipelining, P2. The log itself accepts a gap, because compaction leaves gaps.
   public static void aResponseAfterADiscardedOneIsNotAppended() {
-    Partition partition = new Stage(LogConfig.DEFAULTS).partition(0);
+    Partition partition = new Stage(Stage.CACHED).partition(0);
     partition.transitions().apply(led(OTHER, 2, 1, HERE, OTHER), settings(1));
 
     receives(partition, 0);
@@ -206,7 +205,7 @@ public final class ReplicaScenes {
 
   /// A follower of a synced topic receives while it syncs.
   public static void unsyncedRecordsAreNotAcknowledged() {
-    LogConfig synced = LogConfig.of(Map.of("flush.messages", "1"));
+    LogConfig synced = LogConfig.DEFAULTS;
     Stage stage = new Stage(synced);
     Partition partition = stage.partition(0);
     partition.transitions().apply(led(OTHER, 2, 1, HERE, OTHER), new TopicSettings(synced, 1));

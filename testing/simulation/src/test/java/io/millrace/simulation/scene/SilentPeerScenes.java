@@ -29,7 +29,11 @@ public final class SilentPeerScenes {
   private final SimulatedNode leader;
 
   private SilentPeerScenes(int nodes, int replicas) {
-    stage = new SteadyCluster(2, nodes, Map.of()).start();
+    this(nodes, replicas, Map.of());
+  }
+
+  private SilentPeerScenes(int nodes, int replicas, Map<String, String> settings) {
+    stage = new SteadyCluster(2, nodes, settings).start();
     clients = stage.world.node(SimulatedCluster.CLIENTS);
     createTopic(TOPIC, 1, replicas);
     // Brokers with replicated partitions have the short session.
@@ -64,8 +68,10 @@ public final class SilentPeerScenes {
     scene.expectEachRecordOnce();
   }
 
+  /// With syncing, the `acks=all` writes of the pause would still be waiting when the broker learns
+  /// of its fencing. They would then be retried, as they are with several replicas.
   public static void theOnlyReplicaPausesAndIsFenced() {
-    var scene = new SilentPeerScenes(3, 1);
+    var scene = new SilentPeerScenes(3, 1, Map.of("write.caching", "true"));
     // With its acks=0 producer, the broker has a session of 9 s.
     scene.leader.machine().pause(12 * SECOND);
     scene.awaitFencing();

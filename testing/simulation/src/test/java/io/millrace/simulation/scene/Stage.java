@@ -51,6 +51,9 @@ final class Stage {
   static final long START_MS = 1_767_225_600_000L;
   static final long SECOND = 1_000_000_000L;
 
+  /// For replicas whose scenes count on every append at once. Their host starts no sync.
+  static final LogConfig CACHED = LogConfig.DEFAULTS.with(LogConfig.WRITE_CACHING, true);
+
   private static final Path DATA = Path.of("/data");
   private static final TopicPartition LOG = new TopicPartition("scene", 0);
   private static final long PATIENCE_NANOS = 60 * SECOND;

@@ -342,7 +342,9 @@ public final class TrashScenes {
         Map.of(
             "log.cleanup.policy", "compact",
             "log.cleaner.min.cleanable.ratio", "0",
-            "log.cleaner.backoff.ms", "1000");
+            "log.cleaner.backoff.ms", "1000",
+            // The batch must lie above the recovery point.
+            "write.caching", "true");
     var pair = new ReplicaPair(1, new LinkedClusters(2, 1, settings, "east"));
     pair.write(1_000);
     // Until the high watermark is checkpointed.

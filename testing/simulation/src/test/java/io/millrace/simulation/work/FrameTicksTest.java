@@ -30,7 +30,9 @@ class FrameTicksTest {
   private int sent;
 
   private void start(double utilization) {
-    cluster = new MeteredCluster(3, 7, MILLISECOND / 20, Map.of("num.replica.fetchers", "1"));
+    // Syncs would add to the latencies, and their acknowledgements to the requests.
+    var settings = Map.of("num.replica.fetchers", "1", "write.caching", "true");
+    cluster = new MeteredCluster(3, 7, MILLISECOND / 20, settings);
     partitions = cluster.createOnFirstBroker("orders", 8);
     connections = Stream.generate(() -> cluster.connect(1)).limit(150).toList();
     new Reader(cluster, cluster.connect(1), partitions);

@@ -23,8 +23,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
 
-/// Idempotent producers on the topic of an incident, and a model of their own. Nothing blocks,
-/// because an incident runs inside the simulation.
+/// Producers on the topic of an incident, and a model of their own. Nothing blocks, because an
+/// incident runs inside the simulation.
 public final class TopicLoad {
   private static final long PAUSE_NANOS = 150 * MS;
 
@@ -47,10 +47,21 @@ public final class TopicLoad {
   }
 
   public Application startProducer(World machine, List<String> bootstrap) {
-    var context = new Application.Context(machine, Topology.ORIGIN, bootstrap, model, PAUSE_NANOS);
-    var producer = new PipelinedWriter(client, producers++, context);
+    var producer = new PipelinedWriter(client, producers++, context(machine, bootstrap));
     producer.setRunning(true);
     return producer;
+  }
+
+  /// Starts a producer of each transaction protocol. [#check] does not apply to their records.
+  public void startTransactions(World machine, List<String> bootstrap) {
+    for (ClientKind kind : List.of(ClientKind.TRANSACTIONAL, ClientKind.OLD_TRANSACTIONAL)) {
+      Application.of(new Program.Client(kind, client.topic()), context(machine, bootstrap))
+          .forEach(it -> it.setRunning(true));
+    }
+  }
+
+  private Application.Context context(World machine, List<String> bootstrap) {
+    return new Application.Context(machine, Topology.ORIGIN, bootstrap, model, PAUSE_NANOS);
   }
 
   public void startReading(World machine, List<String> bootstrap) {

@@ -88,7 +88,8 @@ public final class PartitionReader implements SimulatedClient {
   /// @param offset from where on; the position may be another when the answer comes, since a new
   ///   leader is asked while the old one's answer is still on its way
   /// @param floor what was deleted for good when it left
-  private record Asked(long assignment, long offset, long floor) {}
+  /// @param committedEnd what was known to be committed when it left
+  private record Asked(long assignment, long offset, long floor, long committedEnd) {}
 
   public PartitionReader(
       World world, List<String> bootstrap, String name, String topic, ReadRules rules) {
@@ -220,7 +221,8 @@ public final class PartitionReader implements SimulatedClient {
     Map<TopicPartition, Asked> asked = new LinkedHashMap<>();
     for (TopicPartition partition : partitions) {
       Position position = Requests.present(positions.get(partition));
-      asked.put(partition, new Asked(position.assignment, position.next, floor(partition)));
+      long known = rules.committedEnd(partition, cluster.leaderEpoch(partition));
+      asked.put(partition, new Asked(position.assignment, position.next, floor(partition), known));
       builder.add(
           partition,
           new FetchRequest.PartitionData(
@@ -308,6 +310,7 @@ public final class PartitionReader implements SimulatedClient {
     Errors error = Errors.forCode(data.errorCode());
     switch (error) {
       case NONE -> {
+        LatestIsKnown.check(cluster.name(), partition, asked.committedEnd(), data.highWatermark());
         read(partition, position, asked.floor(), data);
         if (isolation == IsolationLevel.READ_COMMITTED) {
           StableIsCommitted.check(cluster.name(), partition, data);

@@ -10,6 +10,8 @@ import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.SimulatedClient;
 import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.WriteCaching;
+import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Durability;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
@@ -46,6 +48,7 @@ public final class Storms implements SimulatedClient {
 
   private final SimulatedCluster cluster;
   private final Scenario scenario;
+  private final boolean neverSyncs;
   private final Timeline timeline;
   private final LongSupplier nanos;
   private final AnsweredSoon.Reach faultless;
@@ -61,12 +64,16 @@ public final class Storms implements SimulatedClient {
   public Storms(
       World machine,
       SimulatedCluster cluster,
-      Scenario scenario,
+      Program program,
       Timeline timeline,
       LongSupplier nanos,
       AnsweredSoon.Reach faultless) {
     this.cluster = cluster;
-    this.scenario = scenario;
+    this.scenario = program.scenario();
+    this.neverSyncs =
+        scenario.durability() == Durability.PAGE_CACHE
+            && program.steps().stream()
+                .noneMatch(it -> it.options().is("set", WriteCaching.SETTING + "=false"));
     this.timeline = timeline;
     this.nanos = nanos;
     this.faultless = faultless;
@@ -136,9 +143,7 @@ public final class Storms implements SimulatedClient {
   /// and their responses take no turns.
   private boolean isChecked(Flood.Kind kind) {
     return kind != Flood.Kind.PRODUCE
-        || (scenario.durability() == Durability.PAGE_CACHE
-            && !scenario.spansRegions()
-            && cluster.faultLog().injections().isEmpty());
+        || (neverSyncs && !scenario.spansRegions() && cluster.faultLog().injections().isEmpty());
   }
 
   private void probe(int broker, Flood.Kind storm, long untilNanos) {
