@@ -1,7 +1,7 @@
 package io.millrace.simulation.generator;
 
+import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.placement.ReplicaPeers;
-import io.millrace.simulation.cluster.WriteCaching;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.scenario.Durability;
@@ -30,7 +30,7 @@ public final class Features {
     TESTS.put("retention", anyTopic(topic -> topic.settings().has("retention.ms")));
     TESTS.put(
         "write-caching",
-        anyTopic(topic -> topic.settings().is(WriteCaching.SETTING, "true"))
+        anyTopic(topic -> topic.settings().is(LogConfig.WRITE_CACHING, "true"))
             .or(program -> program.scenario().durability() == Durability.PAGE_CACHE));
   }
 

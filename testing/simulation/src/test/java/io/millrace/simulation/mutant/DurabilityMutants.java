@@ -51,6 +51,10 @@ final class DurabilityMutants {
                 READER + "power,kill",
                 in("replication.partition.LeaderReplica", "possibleHighWatermark").returns(-1L))
             .caught(11, Set.of("LatestIsKnown")),
+        SceneMutants.of(
+            "the journal is created at the first write",
+            "DiskScenes.theJournalIsReadyBeforeARestartedNodeServes",
+            in("directories.DirectoryJournal", "onLoaded").takes("anyMatch", false)),
         Mutant.of(
                 "a sync of the volume creates no claims",
                 READER + "power",

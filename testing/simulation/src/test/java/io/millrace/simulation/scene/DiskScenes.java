@@ -4,6 +4,7 @@ import static io.millrace.simulation.SteadyCluster.SECOND;
 import static io.millrace.simulation.SteadyCluster.TOPIC;
 import static io.millrace.simulation.scene.Stage.check;
 
+import io.millrace.log.journal.Journal;
 import io.millrace.replication.partition.Partition;
 import io.millrace.simulation.SteadyCluster;
 import io.millrace.simulation.client.admin.ElectionOperator;
@@ -113,6 +114,20 @@ public final class DiskScenes {
     clusters.world.runUntil(() -> leader.highWatermark() == 1, 10 * SECOND);
 
     check(leader.status().inSync() == 2, "committed while a replica in the ISR lacks the record");
+  }
+
+  /// Otherwise the first writes would each sync their own segment while it is being filled.
+  public static void theJournalIsReadyBeforeARestartedNodeServes() {
+    var stage = new SteadyCluster(2, 1, Map.of("log.journal.bytes", "1048576")).start();
+    SimulatedNode node = stage.cluster.nodes().getFirst();
+    stage.makeTopic(1);
+    node.stop();
+    stage.await("the stop", () -> !node.isUp());
+
+    stage.start();
+
+    Path journal = SimulatedNode.METADATA_DIRECTORY.resolve(Journal.FILE);
+    check(node.machine().disk().safeBytes(journal) > 1 << 20, "the node serves without a journal");
   }
 
   /// The failed directory holds leaders and followers.

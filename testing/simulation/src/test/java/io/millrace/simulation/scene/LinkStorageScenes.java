@@ -240,6 +240,10 @@ public final class LinkStorageScenes {
     commit.run();
     pair.await(() -> pair.east.records(ORDERS).getFirst().offset() == 1);
     pair.failOver();
+    // If the new primary compacted the aborted record, that gap alone would cause a new copy.
+    new SiteAdmin(pair.clusters, pair.west)
+        .set("orders", "min.compaction.lag.ms", "3600000")
+        .maybeThrow();
 
     pair.heal();
 
