@@ -176,7 +176,7 @@ public final class Staging implements DirectoryTrash.StagedLogs {
     TrashItem.syncFolder(disk, folder);
     LogExtent whole = LogExtent.of(log, target.start, log.logEndOffset());
     staged.update(it -> note(target, whole, true, it.source()));
-    TrashItem.syncFolder(disk, folder);
+    staged.sync();
     return log.localStartOffset();
   }
 

@@ -332,6 +332,7 @@ public final class Trash implements DirectoryTrash {
               log.logStartOffset(),
               false);
       NoteFile.append(disk, folder.resolve(TrashNote.FILE), note.fields());
+      TrashItem.syncFolder(disk, folder);
       add(directory, folder, note);
     } catch (IOException e) {
       LOG.warn("{} is kept, but cannot be restored from the trash: {}", folder, e.getMessage());

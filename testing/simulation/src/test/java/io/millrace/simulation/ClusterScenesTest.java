@@ -38,6 +38,7 @@ import io.millrace.simulation.scene.ThrottleScenes;
 import io.millrace.simulation.scene.TierRecoveryScenes;
 import io.millrace.simulation.scene.TopicNameScenes;
 import io.millrace.simulation.scene.TrashLimitScenes;
+import io.millrace.simulation.scene.TrashPowerScenes;
 import io.millrace.simulation.scene.TrashScenes;
 import io.millrace.simulation.scene.TrashTransactionScenes;
 import io.millrace.simulation.scene.UndoScenes;
@@ -160,6 +161,7 @@ class ClusterScenesTest {
     return SharedLoader.scenes(
         TrashScenes.class,
         TrashLimitScenes.class,
+        TrashPowerScenes.class,
         ErasureScenes.class,
         MissedDeletionScenes.class,
         SafeRestoreScenes.class,

@@ -23,7 +23,6 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -243,7 +242,9 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   }
 
   /// The listener gets a deleted topic's id and one shard's offsets for it, on the shard's loop.
-  public void beforeOffsetsDeleted(BiConsumer<Uuid, List<ImportedOffset>> listener) {
+  /// They are deleted when its result completes.
+  public void beforeOffsetsDeleted(
+      BiFunction<Uuid, List<ImportedOffset>, CompletableFuture<?>> listener) {
     deletedTopics.listener = listener;
   }
 
@@ -268,13 +269,14 @@ public final class GroupCoordinatorHost implements AutoCloseable {
   }
 
   /// The offsets for a topic in the loaded shards. Any thread.
-  public CompletableFuture<List<ImportedOffset>> offsetsOfTopic(String topic) {
+  public CompletableFuture<List<ImportedOffset>> offsetsOfTopic(String topic, Uuid topicId) {
     return concat(
         runtime.scheduleReadAllOperation(
             "read-offsets",
             (state, committed) ->
                 ImportedOffset.ofAll(state, committed)
                     .filter(offset -> offset.partition().topic().equals(topic))
+                    .filter(offset -> offset.mayBelongTo(topicId, state, committed))
                     .toList()));
   }
 
@@ -406,6 +408,7 @@ public final class GroupCoordinatorHost implements AutoCloseable {
       return;
     }
     newest = image;
+    deletedTopics.onImage();
     TopicsDelta topics = delta.topicsDelta();
     if (topics != null) {
       budget.onImage(leadership, image);

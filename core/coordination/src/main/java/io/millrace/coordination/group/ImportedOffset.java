@@ -10,6 +10,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordHelpers;
@@ -72,7 +73,25 @@ public record ImportedOffset(
     }
   }
 
-  /// The same for all groups of the shard.
+  /// Whether the offset was committed for this topic id, or without one. On the shard's loop.
+  boolean mayBelongTo(Uuid topicId, GroupCoordinatorShard shard, long committedOffset) {
+    var topic =
+        new OffsetFetchRequestTopics()
+            .setName(partition.topic())
+            .setTopicId(topicId)
+            .setPartitionIndexes(List.of(partition.partition()));
+    var request = new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.of(topic));
+    return shard
+            .fetchOffsets(request, committedOffset)
+            .topics()
+            .getFirst()
+            .partitions()
+            .getFirst()
+            .committedOffset()
+        >= 0;
+  }
+
+  /// As [#of], for all groups of the shard.
   static Stream<ImportedOffset> ofAll(GroupCoordinatorShard shard, long committedOffset) {
     return shard.listGroups(List.of(), List.of(), committedOffset).stream()
         .flatMap(group -> of(shard, group.groupId(), committedOffset).stream());

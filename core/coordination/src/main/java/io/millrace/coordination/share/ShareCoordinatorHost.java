@@ -5,7 +5,7 @@ import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.World;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -27,7 +27,8 @@ public final class ShareCoordinatorHost {
   private final int nodeId;
   private final Supplier<? extends AbstractConfig> config;
   private final CoordinatorLogs logs;
-  private volatile BiConsumer<Uuid, List<SharePosition>> beforeDeletion = (_, _) -> {};
+  private volatile BiFunction<Uuid, List<SharePosition>, CompletableFuture<?>> beforeDeletion =
+      (_, _) -> CompletableFuture.completedFuture(null);
   private volatile @Nullable ShareShards shards;
   private volatile boolean closed;
 
@@ -64,7 +65,9 @@ public final class ShareCoordinatorHost {
   }
 
   /// The listener gets a deleted topic's id and one shard's positions in it, on the shard's loop.
-  public void beforeStateDeleted(BiConsumer<Uuid, List<SharePosition>> listener) {
+  /// They are deleted when its result completes.
+  public void beforeStateDeleted(
+      BiFunction<Uuid, List<SharePosition>, CompletableFuture<?>> listener) {
     beforeDeletion = listener;
   }
 

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -170,7 +171,7 @@ final class ShareShards {
   void onImage(
       MetadataDelta delta,
       MetadataImage image,
-      BiConsumer<Uuid, List<SharePosition>> beforeDeletion) {
+      BiFunction<Uuid, List<SharePosition>, CompletableFuture<?>> beforeDeletion) {
     // Given a delta with deleted topics, the service would block until their state is deleted.
     // The shards use only the image.
     service.onMetadataUpdate(new MetadataDelta.Builder().setImage(image).build(), image);
@@ -182,16 +183,34 @@ final class ShareShards {
     if (!topics.deletedTopicIds().isEmpty()) {
       Set<Uuid> deleted = new TreeSet<>(topics.deletedTopicIds());
       // As in Kafka, a shard that is still loading keeps the state, which is never read again.
-      runtime.scheduleWriteAllOperation(
-          "on-topics-deleted",
-          shard -> {
-            var byTopic =
-                ((HistoryShard) shard)
-                    .positions().stream().collect(Collectors.groupingBy(SharePosition::topicId));
-            deleted.forEach(
-                id -> beforeDeletion.accept(id, byTopic.getOrDefault(id.toString(), List.of())));
-            return shard.maybeCleanupShareState(deleted);
-          });
+      Set<Object> saved = ConcurrentHashMap.newKeySet();
+      var saves =
+          runtime.scheduleReadAllOperation(
+              "save-deleted-state",
+              (shard, _) -> {
+                saved.add(shard);
+                var byTopic =
+                    ((HistoryShard) shard)
+                        .positions().stream()
+                            .collect(Collectors.groupingBy(SharePosition::topicId));
+                return CompletableFuture.allOf(
+                    deleted.stream()
+                        .map(id ->
+                            beforeDeletion.apply(
+                                id, byTopic.getOrDefault(id.toString(), List.of())))
+                        .toArray(CompletableFuture<?>[]::new));
+              });
+      var _ =
+          CompletableFuture.allOf(
+                  saves.stream()
+                      .map(read -> read.thenCompose(saving -> saving))
+                      .toArray(CompletableFuture<?>[]::new))
+              .whenComplete((_, _) ->
+                  runtime.scheduleWriteAllOperation(
+                      "on-topics-deleted",
+                      shard ->
+                          shard.maybeCleanupShareState(
+                              saved.contains(shard) ? deleted : Set.of())));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.trash.feature;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.millrace.coordination.group.ImportedOffset;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.replication.partition.Partition;
@@ -132,13 +133,17 @@ final class LocalTrash {
             ? CompletableFuture.completedFuture(List.of())
             : broker
                 .groups()
-                .offsetsOfTopic(live.name())
+                .offsetsOfTopic(live.name(), live.id())
                 .thenApply(
                     all -> all.stream().map(it -> SavedOffsets.Offset.of(it, live.id())).toList());
     CompletableFuture<@Nullable Commits> commits =
         detailed == null ? CompletableFuture.completedFuture(null) : commits(detailed);
-    return current.thenCompose(committed ->
-        commits.thenCompose(producers ->
+    CompletableFuture<List<SavedOffsets>> unsaved =
+        detailed == null || live != null
+            ? CompletableFuture.completedFuture(List.of())
+            : unsavedOffsets(detailed);
+    return CompletableFuture.allOf(current, commits, unsaved)
+        .thenCompose(_ ->
             run(
                 reader,
                 () ->
@@ -150,12 +155,53 @@ final class LocalTrash {
                                     && !it.name().isEmpty()
                                     && history.keepsDeleted(topicId(it.id())))
                             .toList(),
-                        offsets.all(),
-                        committed,
+                        Stream.concat(unsaved.resultNow().stream(), offsets.all().stream())
+                            .toList(),
+                        current.resultNow(),
                         trash.evictions(),
                         !broker.partitions().directories().directories().stream()
                             .allMatch(LogDirectory::isOnline),
-                        producers))));
+                        commits.resultNow())));
+  }
+
+  /// A coordinator that stopped before it had saved the offsets of a deleted topic has not deleted
+  /// them either. They are reported as if it had saved them.
+  private CompletableFuture<List<SavedOffsets>> unsavedOffsets(Uuid topicId) {
+    if (!(history.state(topicId).orElse(null) instanceof TopicState state)
+        || !history.keepsDeleted(topicId)) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    // The offsets that a transaction commits have no topic id, so they may be a later topic's.
+    boolean nameWasReused =
+        history.states().stream()
+            .anyMatch(it ->
+                it.name().equals(state.name())
+                    && (!it.isDeleted() || it.deletedMs() > state.deletedMs()));
+    CompletableFuture<List<ImportedOffset>> committed =
+        nameWasReused
+            ? CompletableFuture.completedFuture(List.of())
+            : broker.groups().offsetsOfTopic(state.name(), topicId);
+    return committed.thenCombine(
+        broker.shares().positions().exceptionally(_ -> List.of()),
+        (ofGroups, ofShareGroups) -> {
+          List<SavedOffsets.Offset> all =
+              Stream.concat(
+                      ofGroups.stream().map(it -> SavedOffsets.Offset.of(it, topicId)),
+                      ofShareGroups.stream()
+                          .filter(it -> it.topicId().equals(state.id()))
+                          .map(SavedOffsets.Offset::of))
+                  .toList();
+          return all.isEmpty()
+              ? List.of()
+              : List.of(
+                  new SavedOffsets(
+                      state.id() + "@" + broker.nodeId(),
+                      SavedOffsets.Cause.TOPIC_DELETION,
+                      SavedOffsets.Origin.OPERATOR,
+                      state.id(),
+                      state.deletedMs(),
+                      all));
+        });
   }
 
   /// A coordinator records a commit before it completes it, so the metadata is read last. A live
@@ -321,38 +367,40 @@ final class LocalTrash {
     Set<String> names = new HashSet<>(request.items);
     List<Uuid> staged = request.staged.stream().map(LocalTrash::topicId).toList();
     Stream.concat(request.deletions.stream(), request.changes.stream())
-        .flatMap(id -> history.name(topicId(id)).stream())
+        .flatMap(id -> history.state(topicId(id)).stream())
+        .map(TopicState::name)
         .forEach(trash::eraseRemains);
     request.deletions.forEach(id -> history.purge(topicId(id), true));
     request.changes.forEach(id -> history.purge(topicId(id), false));
     offsets.purge(names);
-    history.file.flush();
-    offsets.file.flush();
+    var synced = CompletableFuture.allOf(history.file.sync(), offsets.file.sync());
     return run(
-        writer,
-        () -> {
-          for (TrashItem item : trash.items(_ -> true)) {
-            if (names.contains(item.name())) {
-              TrashImport.resolve(trash, item);
-              trash.purge(item);
-            }
-          }
-          // An interrupted restore has left further copies of these items.
-          for (Uuid id :
-              Stream.concat(staged.stream(), trash.staging().targetsOf(names)).toList()) {
-            dropStaged(id);
-          }
-          return true;
-        });
+            writer,
+            () -> {
+              for (TrashItem item : trash.items(_ -> true)) {
+                if (names.contains(item.name())) {
+                  TrashImport.resolve(trash, item);
+                  trash.purge(item);
+                }
+              }
+              // An interrupted restore has left further copies of these items.
+              for (Uuid id :
+                  Stream.concat(staged.stream(), trash.staging().targetsOf(names)).toList()) {
+                dropStaged(id);
+              }
+              return true;
+            })
+        .thenCombine(synced, (done, _) -> done);
   }
 
   CompletableFuture<Boolean> replaceTopicId(OffsetTrash.NewTopicId request) {
     return run(
-        writer,
-        () -> {
-          offsets.replaceTopicId(request);
-          return true;
-        });
+            writer,
+            () -> {
+              offsets.replaceTopicId(request);
+              return offsets.file.sync();
+            })
+        .thenCompose(synced -> synced.thenApply(_ -> true));
   }
 
   static Uuid topicId(String text) {

@@ -21,9 +21,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,7 +42,8 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 
 /// Reads a group's offsets before and after each request that resets or deletes them, and saves
-/// those that have changed. Thread-safe.
+/// those that have changed. The request waits until its entry is durable, unless it may be an
+/// ordinary commit. Thread-safe.
 final class OffsetRecorder {
   private static final int READ_TIMEOUT_MS = 5_000;
   private static final long QUIET_NANOS = 600_000_000_000L;
@@ -52,11 +54,16 @@ final class OffsetRecorder {
 
   private record Series(long commits, long lastNanos) {}
 
+  private record Committer(String group, Object connection) {}
+
   private final BrokerContext broker;
   private final OffsetTrash trash;
 
   /// The commits without membership, by a hash of group and connection.
   private final SequencedMap<Integer, Series> series = new LinkedHashMap<>();
+
+  /// Completed when the last commit that waits has been passed on.
+  private final Map<Committer, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
 
   OffsetRecorder(BrokerContext broker, OffsetTrash trash) {
     this.broker = broker;
@@ -67,16 +74,79 @@ final class OffsetRecorder {
     return (request, body, out) -> {
       if (!(body instanceof OffsetCommitRequestData commit)) {
         handleAdminRequest(inner, request, body, out);
-      } else if (commit.generationIdOrMemberEpoch() < 0
-          && (request.caller().isNode() || isReset(commit.groupId(), request))) {
-        // The commit does not wait for the read, so a connection's commits keep their order.
-
-        inner.handle(
-            request, body, new Recording(request, Cause.OFFSET_RESET, reader(commit), out));
+      } else if (commit.generationIdOrMemberEpoch() < 0) {
+        handleCommit(inner, request, commit, out);
       } else {
         inner.handle(request, body, out);
       }
     };
+  }
+
+  /// A connection's commits for a group keep their order, although some wait for their entry.
+  private void handleCommit(
+      ApiHandler<ApiMessage> inner,
+      Request request,
+      OffsetCommitRequestData commit,
+      Responder out) {
+    var committer = new Committer(commit.groupId(), request.connection().id());
+    boolean isReset = request.caller().isNode() || isReset(commit.groupId(), request);
+    if (!isReset && !waiting.containsKey(committer)) {
+      inner.handle(request, commit, out);
+      return;
+    }
+    var passedOn = new CompletableFuture<Void>();
+    CompletableFuture<Void> earlier = waiting.put(committer, passedOn);
+    var _ =
+        Objects.requireNonNullElse(earlier, CompletableFuture.completedFuture(null))
+            .thenCompose(_ ->
+                isReset
+                    ? prepareReset(request, commit, out).exceptionally(_ -> out)
+                    : CompletableFuture.completedFuture(out))
+            .thenAcceptAsync(
+                responder -> inner.handle(request, commit, responder), request.connection().loop())
+            .whenComplete((_, failure) -> {
+              waiting.remove(committer, passedOn);
+              passedOn.complete(null);
+              if (failure != null) {
+                out.fail(ErrorResponses.unwrap(failure));
+              }
+            });
+  }
+
+  /// An unknown client that only advances its offsets may be a consumer, so it does not wait for
+  /// the disk.
+  private CompletableFuture<Responder> prepareReset(
+      Request request, OffsetCommitRequestData commit, Responder out) {
+    Map<TopicPartition, Offset> requested = requested(commit);
+    return prepare(
+        request,
+        Cause.OFFSET_RESET,
+        () -> differing(commit.groupId(), requested),
+        it ->
+            origin(request) != Origin.UNKNOWN_CLIENT
+                || it.offset() > requested.getOrDefault(it.partition(), it).offset(),
+        out);
+  }
+
+  /// @param waitsFor selects the offsets whose entry must be durable before the request runs
+  /// @return completed when the request may run
+  private CompletableFuture<Responder> prepare(
+      Request request,
+      Cause cause,
+      Supplier<CompletableFuture<List<Offset>>> read,
+      Predicate<Offset> waitsFor,
+      Responder out) {
+    return read.get()
+        .thenCompose(before -> {
+          List<SavedOffsets> entries = trash.prepare(cause, origin(request), before);
+          if (entries.isEmpty()) {
+            return CompletableFuture.completedFuture(out);
+          }
+          var recording = new Recording(trash, cause, entries, read, out);
+          return before.stream().anyMatch(waitsFor)
+              ? trash.file.sync().<Responder>thenApply(_ -> recording)
+              : CompletableFuture.<Responder>completedFuture(recording);
+        });
   }
 
   /// A reset is the same request as the commit of a consumer with assigned partitions. An unknown
@@ -107,29 +177,24 @@ final class OffsetRecorder {
 
   private void handleAdminRequest(
       ApiHandler<ApiMessage> inner, Request request, ApiMessage body, Responder out) {
-    Recording recording =
+    Cause cause =
         switch (body) {
-          case OffsetDeleteRequestData it ->
-              new Recording(
-                  request, Cause.OFFSET_DELETION, () -> committed(Set.of(it.groupId())), out);
-          case DeleteShareGroupOffsetsRequestData it ->
-              new Recording(
-                  request, Cause.OFFSET_DELETION, () -> shareStarts(Set.of(it.groupId())), out);
-          case AlterShareGroupOffsetsRequestData it ->
-              new Recording(
-                  request, Cause.OFFSET_RESET, () -> shareStarts(Set.of(it.groupId())), out);
-          case DeleteGroupsRequestData it ->
-              new Recording(
-                  request,
-                  Cause.GROUP_DELETION,
-                  () -> all(new LinkedHashSet<>(it.groupsNames())),
-                  out);
+          case AlterShareGroupOffsetsRequestData _ -> Cause.OFFSET_RESET;
+          case DeleteGroupsRequestData _ -> Cause.GROUP_DELETION;
+          default -> Cause.OFFSET_DELETION;
+        };
+    Supplier<CompletableFuture<List<Offset>>> read =
+        switch (body) {
+          case OffsetDeleteRequestData it -> () -> committed(Set.of(it.groupId()));
+          case DeleteShareGroupOffsetsRequestData it -> () -> shareStarts(Set.of(it.groupId()));
+          case AlterShareGroupOffsetsRequestData it -> () -> shareStarts(Set.of(it.groupId()));
+          case DeleteGroupsRequestData it -> () -> all(new LinkedHashSet<>(it.groupsNames()));
           default -> throw new IllegalArgumentException("unexpected API " + body.apiKey());
         };
     var _ =
-        recording
-            .before
-            .thenRunAsync(() -> inner.handle(request, body, recording), request.connection().loop())
+        prepare(request, cause, read, _ -> true, out)
+            .thenAcceptAsync(
+                responder -> inner.handle(request, body, responder), request.connection().loop())
             .exceptionally(failure -> {
               out.fail(ErrorResponses.unwrap(failure));
               return null;
@@ -151,10 +216,9 @@ final class OffsetRecorder {
         : Origin.UNKNOWN_CLIENT;
   }
 
-  /// Only the request's partitions, because other clients may commit at the same time.
-  private Supplier<CompletableFuture<List<Offset>>> reader(OffsetCommitRequestData commit) {
+  private Map<TopicPartition, Offset> requested(OffsetCommitRequestData commit) {
     TopicsImage topics = broker.quorum().image().topics();
-    Map<TopicPartition, Offset> absent = new LinkedHashMap<>();
+    Map<TopicPartition, Offset> offsets = new LinkedHashMap<>();
     for (var requested : commit.topics()) {
       TopicImage topic =
           requested.topicId().equals(Uuid.ZERO_UUID)
@@ -163,20 +227,37 @@ final class OffsetRecorder {
       for (var partition : requested.partitions()) {
         if (topic != null && topic.partitions().containsKey(partition.partitionIndex())) {
           var id = new TopicPartition(topic.name(), partition.partitionIndex());
-          absent.put(
+          offsets.put(
               id,
               new Offset(
-                  commit.groupId(), false, id, topic.id().toString(), UndoReference.NO_OFFSET, ""));
+                  commit.groupId(),
+                  false,
+                  id,
+                  topic.id().toString(),
+                  partition.committedOffset(),
+                  ""));
         }
       }
     }
-    return () ->
-        committed(Set.of(commit.groupId()))
-            .thenApply(all -> {
-              Map<TopicPartition, Offset> offsets = new LinkedHashMap<>(absent);
-              all.forEach(it -> offsets.replace(it.partition(), it));
-              return List.copyOf(offsets.values());
-            });
+    return offsets;
+  }
+
+  /// The current offsets that differ from the requested ones. Other partitions are left out,
+  /// because other clients may commit at the same time.
+  private CompletableFuture<List<Offset>> differing(
+      String group, Map<TopicPartition, Offset> requested) {
+    return committed(Set.of(group))
+        .thenApply(all -> {
+          Map<TopicPartition, Offset> offsets = new LinkedHashMap<>(requested);
+          offsets.replaceAll(
+              (id, it) -> new Offset(group, false, id, it.topicId(), UndoReference.NO_OFFSET, ""));
+          all.forEach(it -> offsets.replace(it.partition(), it));
+          return requested.values().stream()
+              .flatMap(target ->
+                  Stream.ofNullable(offsets.get(target.partition()))
+                      .filter(it -> it.offset() != target.offset()))
+              .toList();
+        });
   }
 
   private CompletableFuture<List<Offset>> all(Set<String> groups) {
@@ -233,51 +314,38 @@ final class OffsetRecorder {
         });
   }
 
-  private final class Recording implements Responder {
-    private final Origin origin;
-    private final Cause cause;
-    private final Supplier<CompletableFuture<List<Offset>>> read;
-    private final Responder out;
-    final CompletableFuture<List<Offset>> before;
-
-    Recording(
-        Request request,
-        Cause cause,
-        Supplier<CompletableFuture<List<Offset>>> read,
-        Responder out) {
-      this.origin = origin(request);
-      this.cause = cause;
-      this.read = read;
-      this.out = out;
-      this.before = read.get();
-    }
-
+  /// Settles the prepared entries of a request before its response is sent.
+  private record Recording(
+      OffsetTrash trash,
+      Cause cause,
+      List<SavedOffsets> entries,
+      Supplier<CompletableFuture<List<Offset>>> read,
+      Responder out)
+      implements Responder {
     @Override
     public void respond(ApiMessage response) {
-      if (isRefusedReset(response)) {
-        out.respond(response);
-        return;
-      }
+      // If the offsets cannot be read again, all of them may have changed.
+      CompletableFuture<Predicate<Offset>> changed =
+          isRefusedReset(response)
+              ? CompletableFuture.completedFuture(_ -> false)
+              : read.get().exceptionally(_ -> List.of()).thenApply(this::changedIn);
       var _ =
-          before
-              .thenCompose(_ -> read.get())
-              .thenAccept(this::save)
+          changed
+              .thenCompose(which -> trash.settle(entries, which))
               .whenComplete((_, _) -> out.respond(response));
     }
 
     /// Members may commit meanwhile, so a deletion counts only offsets that are gone.
-    private void save(List<Offset> after) {
+    private Predicate<Offset> changedIn(List<Offset> after) {
       Function<Offset, List<?>> key =
           it -> List.of(it.group(), it.partition(), cause == Cause.OFFSET_RESET ? it.offset() : 0);
       Set<List<?>> unchanged = after.stream().map(key).collect(Collectors.toSet());
-      before.resultNow().stream()
-          .filter(it -> !unchanged.contains(key.apply(it)))
-          .collect(Collectors.groupingBy(Offset::group, TreeMap::new, Collectors.toList()))
-          .forEach((group, offsets) -> trash.save(cause, origin, group, offsets));
+      return it -> !unchanged.contains(key.apply(it));
     }
 
     @Override
     public void fail(Throwable failure) {
+      var _ = trash.settle(entries, _ -> false);
       out.fail(failure);
     }
   }

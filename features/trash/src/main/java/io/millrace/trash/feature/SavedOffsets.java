@@ -20,9 +20,12 @@ record SavedOffsets(
     long timeMs,
     List<Offset> offsets) {
   SavedOffsets withTopicId(String former, String next) {
-    List<Offset> replaced =
-        offsets.stream().map(it -> it.topicId.equals(former) ? it.withTopicId(next) : it).toList();
-    return new SavedOffsets(id, cause, origin, subject, timeMs, replaced);
+    return withOffsets(
+        offsets.stream().map(it -> it.topicId.equals(former) ? it.withTopicId(next) : it).toList());
+  }
+
+  SavedOffsets withOffsets(List<Offset> next) {
+    return new SavedOffsets(id, cause, origin, subject, timeMs, next);
   }
 
   /// The sender of the change. Entries are evicted in this order. The names are stored.

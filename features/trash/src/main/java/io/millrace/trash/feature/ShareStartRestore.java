@@ -48,12 +48,11 @@ record ShareStartRestore(EventLoop loop, TrashCalls calls, OffsetTrash trash) {
               "A share group's offsets for {} stay in the trash: {}",
               first.partition().topic(),
               failure.getMessage());
-          trash.save(
+          return trash.save(
               SavedOffsets.Cause.OFFSET_DELETION,
               SavedOffsets.Origin.OPERATOR,
               first.group(),
               offsets);
-          return CompletableFuture.completedFuture(null);
         });
   }
 }

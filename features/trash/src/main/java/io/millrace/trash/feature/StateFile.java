@@ -3,9 +3,11 @@ package io.millrace.trash.feature;
 import io.millrace.directories.LogDirectories;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.Disk;
+import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.Workers;
 import io.millrace.spi.BrokerContext;
+import io.millrace.spi.management.Deadlines;
 import io.millrace.trash.NoteFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,28 +17,39 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A [NoteFile] in the first online log directory, replaced on a worker after each change.
-/// Thread-safe.
+/// A [NoteFile] in the first online log directory, replaced on a worker after each change. The
+/// changes that arrive during a write share the next one. Thread-safe.
 ///
 /// @param <T> the immutable state of one line
 final class StateFile<T> {
   private static final Logger LOG =
       LoggerFactory.getLogger("io.millrace.server.feature.trash.StateFile");
+
+  /// Below the timeout of the calls between brokers.
+  private static final int SYNC_TIMEOUT_MS = 5_000;
+
+  private final EventLoop loop;
   private final Disk disk;
   private final LogDirectories directories;
   private final Workers writer;
   private final String name;
   private final Supplier<List<T>> content;
   private final Function<T, Map<String, ?>> fields;
-  private final AtomicBoolean dirty = new AtomicBoolean();
+  private volatile boolean dirty;
   private volatile boolean closed;
+
+  /// The end of the last write that has begun, and of the following one.
+  private CompletableFuture<Void> lastWrite = CompletableFuture.completedFuture(null);
+
+  private CompletableFuture<Void> nextWrite = new CompletableFuture<>();
 
   /// The lines of the last write, so that only changed ones are encoded. Dropped when changes end.
   private volatile Map<T, byte[]> encoded = Collections.emptyMap();
@@ -46,6 +59,7 @@ final class StateFile<T> {
       String name,
       Supplier<List<T>> content,
       Function<T, Map<String, ?>> fields) {
+    this.loop = broker.dutyLoop();
     this.disk = broker.world().disk();
     this.directories = broker.partitions().directories();
     this.writer =
@@ -84,17 +98,36 @@ final class StateFile<T> {
     return List.of();
   }
 
-  void onChange() {
-    dirty.set(true);
+  synchronized void onChange() {
+    dirty = true;
   }
 
   /// Starts to write the changes, if there are any.
   void flush() {
-    if (!closed && dirty.get()) {
+    if (!closed && dirty) {
       writer.execute(this::write);
     } else {
       encoded = Collections.emptyMap();
     }
+  }
+
+  /// Completes when the earlier changes are durable. It also completes, and never fails, if the
+  /// write fails or takes too long: a deletion must work on a full or hanging disk.
+  CompletableFuture<Void> sync() {
+    CompletableFuture<Void> written;
+    synchronized (this) {
+      written = dirty ? nextWrite : lastWrite;
+    }
+    if (written.state() == Future.State.SUCCESS) {
+      return written;
+    }
+    flush();
+    return Deadlines.run(loop, SYNC_TIMEOUT_MS, () -> written)
+        .exceptionally(failure -> {
+          LOG.warn(
+              "A power failure may undo the last change of {}: {}", name, failure.getMessage());
+          return null;
+        });
   }
 
   void close() {
@@ -103,16 +136,28 @@ final class StateFile<T> {
   }
 
   private void write() {
-    List<Path> paths = paths();
-    if (paths.isEmpty() || !dirty.getAndSet(false)) {
-      return;
+    CompletableFuture<Void> written;
+    synchronized (this) {
+      if (!dirty) {
+        return;
+      }
+      dirty = false;
+      written = nextWrite;
+      lastWrite = written;
+      nextWrite = new CompletableFuture<>();
     }
     try {
-      disk.replace(paths.getFirst(), encode());
+      Path path =
+          paths().stream()
+              .findFirst()
+              .orElseThrow(() -> new IOException("no log directory is online"));
+      disk.replace(path, encode());
+      loop.execute(() -> written.complete(null));
     } catch (IOException e) {
       // The log directory reports its own failures.
-      LOG.debug("{} is written later: {}", paths.getFirst(), e.getMessage());
-      dirty.set(true);
+      LOG.debug("{} is written later: {}", name, e.getMessage());
+      onChange();
+      loop.execute(() -> written.completeExceptionally(e));
     }
   }
 

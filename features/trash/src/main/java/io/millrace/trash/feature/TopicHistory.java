@@ -118,8 +118,8 @@ final class TopicHistory implements TrashRules {
     return deletion == Deletion.UNRECORDED ? state.enabled() : !deletion.isFinal();
   }
 
-  synchronized Optional<String> name(Uuid topicId) {
-    return Optional.ofNullable(topics.get(topicId)).map(TopicState::name);
+  synchronized Optional<TopicState> state(Uuid topicId) {
+    return Optional.ofNullable(topics.get(topicId));
   }
 
   synchronized Map<String, String> cleanup(Uuid topicId) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -98,14 +99,12 @@ public final class TrashFeature implements Feature {
       }
     }
 
-    private void saveOffsets(Uuid topicId, Stream<SavedOffsets.Offset> deleted) {
-      if (history.keepsDeleted(topicId)) {
-        offsets.save(
-            SavedOffsets.Cause.TOPIC_DELETION,
-            SavedOffsets.Origin.OPERATOR,
-            topicId.toString(),
-            deleted.toList());
-      }
+    private CompletableFuture<Void> saveOffsets(Uuid topicId, Stream<SavedOffsets.Offset> deleted) {
+      return offsets.save(
+          SavedOffsets.Cause.TOPIC_DELETION,
+          SavedOffsets.Origin.OPERATOR,
+          topicId.toString(),
+          history.keepsDeleted(topicId) ? deleted.toList() : List.of());
     }
 
     @Override
@@ -175,6 +174,8 @@ public final class TrashFeature implements Feature {
     public void onImage(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
       boolean first = history.image().isEmpty();
       recordMissedTrims(history.onImage(delta, image));
+      // A restart detects a change or a deletion only if the file has the state before it.
+      history.file.flush();
       applyErasures(delta);
       if (delta.topicsDelta() != null) {
         UncleanElections.record(broker.nodeId(), rows, delta.topicsDelta(), image);

@@ -79,7 +79,10 @@ public final class TrashLimitScenes {
   }
 
   public static void trimsYieldTheirSpaceBeforeDeletedTopicsAndNoWriteFails() {
-    var c = new TrashCluster(1, QUICK, Map.of());
+    var properties = new TreeMap<>(QUICK);
+    // The default journal is larger than this disk.
+    properties.put("log.journal.bytes", "262144");
+    var c = new TrashCluster(1, properties, Map.of());
     c.disk().faults().capacity(24 << 20);
     String large = "x".repeat(500_000);
     c.write(5);
