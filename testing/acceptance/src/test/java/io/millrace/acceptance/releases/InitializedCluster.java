@@ -15,6 +15,7 @@ import io.millrace.acceptance.migration.Contents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -26,6 +27,9 @@ final class InitializedCluster implements AutoCloseable {
 
   /// By node id, from 1.
   static final List<String> HOSTS = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
+
+  /// The name of a revoked certificate, in recordings since release 0.8.
+  static final String REVOKED = "leaked";
 
   private static final int PORTS = 4;
   private static final Path ARCHIVED_ROOT = Path.of("/srv/millrace");
@@ -40,7 +44,7 @@ final class InitializedCluster implements AutoCloseable {
   private final Commands commands = new Commands(Map.of("XDG_CONFIG_HOME", profiles.toString()));
   private final TestCluster nodes = new TestCluster();
 
-  /// Records a new cluster, which is killed while the repair of broker 2 is pending.
+  /// Records a new cluster, which is killed while the repair of broker 2 is blocked.
   void record(Release release) throws IOException {
     init();
     start();
@@ -50,12 +54,14 @@ final class InitializedCluster implements AutoCloseable {
       writing.records("orders", 2, 0, 6);
       run("user add alice --password-file " + release.file("files/password.txt"));
       run("acl allow alice read topic orders");
-      run("config set broker default balancer.mode=repair balancer.repair.after.ms=7777777");
+      run("config set broker default balancer.mode=repair balancer.repair.after.ms=10000");
+      attempt("cert create " + REVOKED + " --dir " + folder).expectSuccess();
+      run("cert revoke %s --dir %s --execute".formatted(certificate(REVOKED), folder));
       release.writeJson(NAME + ".json", Contents.of(clients));
     }
     kill(2);
     Await.until(
-        "the repair is pending",
+        "the repair is blocked",
         () -> attempt("health --profile prod").out(),
         out -> out.contains("repair"));
     List.of(1, 3).forEach(this::kill);
@@ -114,8 +120,18 @@ final class InitializedCluster implements AutoCloseable {
 
   /// With the administrator's certificate.
   Clients clients() throws IOException {
-    var settings = propsToMap(loadProps(folder.resolve("admin.properties").toString()));
+    return clients("admin");
+  }
+
+  Clients clients(String certificate) throws IOException {
+    var settings =
+        new HashMap<>(propsToMap(loadProps(folder.resolve("admin.properties").toString())));
+    settings.put("ssl.keystore.location", certificate(certificate).toString());
     return new Clients(settings.get("bootstrap.servers").toString(), settings);
+  }
+
+  Path certificate(String name) {
+    return folder.resolve(name + ".pem");
   }
 
   Path logDir(int id) {

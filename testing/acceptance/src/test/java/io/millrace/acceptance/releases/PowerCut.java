@@ -21,6 +21,8 @@ final class PowerCut {
   static final String NAME = "power-cut";
   static final List<String> TIERED = List.of("plain", "compacted", "encrypted");
 
+  static final int SYNCED_RECORDS = 30;
+
   private PowerCut() {}
 
   static TestCluster cluster() {
@@ -113,7 +115,7 @@ final class PowerCut {
     Await.untilTrue("the journal exists", () -> Files.exists(journal));
     writing.records("synced", 1, 3, 10, "batch.size", 0);
     long durableBytes = Files.size(syncedSegment(cluster));
-    writing.records("synced", 1, 10, 30, "batch.size", 0);
+    writing.records("synced", 1, 10, SYNCED_RECORDS, "batch.size", 0);
     return durableBytes;
   }
 

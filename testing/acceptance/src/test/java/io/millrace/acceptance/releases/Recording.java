@@ -1,6 +1,7 @@
 package io.millrace.acceptance.releases;
 
 import static io.millrace.acceptance.harness.Clients.get;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.ecosystem.DatabaseServer;
 import io.millrace.acceptance.harness.Await;
@@ -10,6 +11,7 @@ import io.millrace.acceptance.harness.NodeProcess;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Suite;
 import io.millrace.acceptance.harness.TestCluster;
+import io.millrace.acceptance.migration.Contents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -218,9 +220,13 @@ class Recording {
   @Test
   void powerCut() throws IOException {
     try (TestCluster cluster = PowerCut.cluster()) {
-      long durableBytes = PowerCut.write(cluster, release);
-      Stored.save(cluster, release, PowerCut.NAME, () -> PowerCut.cutPower(cluster, durableBytes));
+      // The power is cut at once, before a background flush. So the contents are read afterwards.
+      PowerCut.cutPower(cluster, PowerCut.write(cluster, release));
+      Archive.pack(cluster.logDirs(), release.file(PowerCut.NAME + ".zip"));
       Archive.pack(List.of(Stored.store(cluster)), release.file("store.zip"));
+      cluster.with("log.cleaner.backoff.ms", "3600000").serve();
+      assertThat(Stored.read(cluster, "synced")).hasSize(PowerCut.SYNCED_RECORDS);
+      release.writeJson(PowerCut.NAME + ".json", Contents.of(cluster.clients()));
     }
   }
 

@@ -32,7 +32,7 @@ public record Release(Path files) {
   }
 
   public static Release latest() {
-    return of("0ee121df6");
+    return of("01ac8a4d0");
   }
 
   /// All but the latest.

@@ -15,6 +15,8 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -38,13 +40,17 @@ final class StoredCertificates {
   /// Signs every certificate below the folder of a CA again, as valid from 2000 to 2049.
   static void extend(Path folder) throws IOException {
     byte[] key = decode(Files.readString(folder.resolve("ca-key.pem")).replaceAll("-.*-", ""));
+    // Signatures are random, and the copies in issued/ must stay equal to their certificates.
+    Map<String, String> extended = new HashMap<>();
     try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.filter(it -> it.toString().endsWith(".pem")).toList()) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
         Files.writeString(
             file,
             CERTIFICATE
                 .matcher(Files.readString(file))
-                .replaceAll(it -> encode(extend(decode(it.group()), key))));
+                .replaceAll(it ->
+                    extended.computeIfAbsent(
+                        it.group(), text -> encode(extend(decode(text), key)))));
       }
     }
   }

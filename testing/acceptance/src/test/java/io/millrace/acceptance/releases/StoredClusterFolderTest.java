@@ -2,7 +2,10 @@ package io.millrace.acceptance.releases;
 
 import static io.millrace.acceptance.releases.InitializedCluster.HOSTS;
 import static io.millrace.acceptance.releases.InitializedCluster.NAME;
+import static io.millrace.acceptance.releases.InitializedCluster.REVOKED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -13,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,12 +46,27 @@ class StoredClusterFolderTest {
       assertThat(alice.readAll("orders")).hasSize(8);
     }
 
+    if (Files.exists(cluster.certificate(REVOKED))) {
+      theRevokedCertificateIsRefused();
+    }
+
     assertThat(cluster.init().lines()).isNotEmpty().allMatch(line -> line.endsWith("unchanged"));
     cluster.attempt("cluster init " + ADDED + " --add --dir " + cluster.folder).expectSuccess();
     cluster.start(4, ADDED);
     assertThat(cluster.run("broker list")).contains(ADDED);
 
     aLostDiskIsNotFormatted();
+  }
+
+  private void theRevokedCertificateIsRefused() throws IOException {
+    assertThat(cluster.run("cert list --dir " + cluster.folder).lines())
+        .filteredOn(line -> line.contains("  revoked  "))
+        .singleElement(STRING)
+        .contains("CN=" + REVOKED);
+    try (Clients revoked = cluster.clients(REVOKED)) {
+      assertThatThrownBy(() -> revoked.admin().describeCluster().nodes().get())
+          .hasCauseInstanceOf(SslAuthenticationException.class);
+    }
   }
 
   private void aLostDiskIsNotFormatted() {
