@@ -18,6 +18,7 @@ import io.millrace.admin.text.Redaction;
 import io.millrace.config.ConfigView;
 import io.millrace.config.ConsoleSettings;
 import io.millrace.config.builtin.Features;
+import io.millrace.management.hot.TrafficOperations;
 import io.millrace.management.hot.advice.HotHealth;
 import io.millrace.management.hot.advice.HotReport;
 import io.millrace.metadata.config.Rack;
@@ -117,7 +118,7 @@ public record HealthService(
   public CompletableFuture<Observation<List<Problem>>> hotPartitions(Caller caller) {
     return observe(
         dispatcher
-            .read(caller, HotKeyOperations.HOT, new NoParameters())
+            .read(caller, TrafficOperations.HOT, new NoParameters())
             .thenApply(hot ->
                 HotHealth.problemsWithoutKeys(hot.topics().stream().map(HotReport::new).toList())));
   }

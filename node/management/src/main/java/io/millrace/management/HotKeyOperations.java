@@ -1,11 +1,15 @@
 package io.millrace.management;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import io.millrace.admin.api.ClusterReport;
-import io.millrace.admin.api.Operation;
+import static io.millrace.management.hot.TrafficOperations.HOT;
+import static io.millrace.management.hot.TrafficOperations.HOT_LOCAL;
+import static io.millrace.management.hot.TrafficOperations.TOPIC;
+import static io.millrace.management.hot.TrafficOperations.TOPIC_LOCAL;
+
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.management.hot.HotPartitions;
 import io.millrace.management.hot.TopicTraffic;
+import io.millrace.management.hot.TrafficOperations;
+import io.millrace.management.hot.TrafficOperations.Traffic;
 import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.OperationContext;
 import io.millrace.spi.management.OperationRegistry;
@@ -26,43 +30,9 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
 
-/// Serves `topic-traffic` and `hot-topics`. Keys are record data, so both require READ on the
-/// topic.
+/// Serves the [TrafficOperations].
 public record HotKeyOperations(
     HotPartitions hot, BrokerFanOut brokers, Supplier<MetadataImage> image) {
-
-  static final Operation<TopicRequest, Traffic> TOPIC =
-      new Operation<>(
-          "topic-traffic",
-          1,
-          Operation.Kind.READ_RECORDS,
-          "Recent bytes per partition of a topic, and its hot keys.",
-          TopicRequest.class,
-          new TypeReference<>() {},
-          new Operation.Permission<>(AclOperation.READ, ResourceType.TOPIC, TopicRequest::topic));
-
-  static final Operation<NoParameters, Traffic> HOT =
-      new Operation<>(
-          "hot-topics",
-          1,
-          Operation.Kind.READ_RECORDS,
-          "Up to 20 topics with a hot partition, if the caller may read them.",
-          NoParameters.class,
-          new TypeReference<>() {},
-          null);
-
-  static final Operation<LocalRequest, TopicTraffic> TOPIC_LOCAL =
-      Operation.internal("topic-traffic/local", LocalRequest.class, new TypeReference<>() {});
-
-  static final Operation<NoParameters, ClusterReport<Set<String>>> HOT_LOCAL =
-      Operation.internal("hot-topics/local", NoParameters.class, new TypeReference<>() {});
-
-  record TopicRequest(String topic) {}
-
-  record LocalRequest(String topic, long evenBytes) {}
-
-  /// @param unavailable why a broker's partitions are missing, by broker id
-  record Traffic(List<TopicTraffic> topics, SortedMap<Integer, String> unavailable) {}
 
   public void register(OperationRegistry registry) {
     registry.read(TOPIC, (_, request) -> topic(request.topic()));
@@ -71,7 +41,7 @@ public record HotKeyOperations(
         TOPIC_LOCAL,
         (_, request) ->
             HotKeyOperations.<TopicTraffic>future(
-                done -> hot.askHere(request.topic, request.evenBytes, done)));
+                done -> hot.askHere(request.topic(), request.evenBytes(), done)));
     registry.read(HOT_LOCAL, (_, _) -> future(hot::askHotHere).thenApply(brokers::ownReport));
   }
 

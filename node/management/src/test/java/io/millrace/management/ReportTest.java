@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Reports in JSON, and in the text that earlier releases read.
+/// Reports in JSON.
 class ReportTest {
 
   private static final TopicPartition ORDERS = new TopicPartition("eu-orders", 3);
@@ -63,21 +63,16 @@ class ReportTest {
     assertRoundTrip(BrokerReports.FETCH_POSITIONS, readers);
     assertRoundTrip(BrokerReports.PARTITIONS, led);
     assertRoundTrip(BrokerReports.CORRUPT, corrupt);
-    assertThat(LegacyReportText.readers(readers)).isEqualTo("eu-orders 3 4711 5 -1");
-    assertThat(LegacyReportText.partitions(led)).isEqualTo("eu-orders 3 1 2 30 40");
-    assertThat(LegacyReportText.corrupt(corrupt)).isEqualTo("eu-orders 3 5 6 true");
   }
 
   @Test
-  void aStoresFailureIsOneWordOfItsLine() {
+  void aStoresFailureCrossesTheWire() {
     var tiered =
         List.of(
             new TieredPartition(ORDERS, 1, "", false),
             new TieredPartition(ORDERS, 2, "<E>\n 100%", true));
 
     assertRoundTrip(BrokerReports.TIERED, tiered);
-    assertThat(LegacyReportText.tiered(tiered))
-        .isEqualTo("eu-orders 3 1 \neu-orders 3 2 %3CE%3E%0A+100%25");
   }
 
   @Test
@@ -90,16 +85,6 @@ class ReportTest {
             new TrafficReport.Requests(List.of(1L, 2L), 3));
 
     assertRoundTrip(BrokerReports.TRAFFIC, traffic);
-    assertThat(LegacyReportText.traffic(traffic))
-        .isEqualTo("9 1\n60 1 2 3\norders 4 5 9223372036854775807 7 8");
-  }
-
-  @Test
-  void aBrokerWithoutReplicasReportsNoTopic() {
-    var traffic =
-        new TrafficReport(9, List.of(new Sample(5, new Counts(0, 0, 0))), List.of(), null);
-
-    assertThat(LegacyReportText.traffic(traffic)).isEqualTo("9 1\n5 0 0 0");
   }
 
   @Test
@@ -115,9 +100,6 @@ class ReportTest {
             new CoordinatedGroup("", GroupType.CONSUMER, GroupState.EMPTY, Map.of(), List.of()));
 
     assertRoundTrip(BrokerReports.GROUPS, groups);
-    assertThat(LegacyReportText.groups(groups))
-        .isEqualTo(
-            "a+b%2B%0A%F0%9F%8C%8A Classic PreparingRebalance 1 eu-orders 3 7\n Consumer Empty 0\n");
   }
 
   /// Also with a field that a later release has added to each record.

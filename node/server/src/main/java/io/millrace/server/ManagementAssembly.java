@@ -25,7 +25,6 @@ import io.millrace.management.DeadLetterSourceCheck;
 import io.millrace.management.DirectoryProbe;
 import io.millrace.management.HealthService;
 import io.millrace.management.HotKeyOperations;
-import io.millrace.management.LegacyAliases;
 import io.millrace.management.LocalApis;
 import io.millrace.management.ObserverProbe;
 import io.millrace.management.OverriddenFormat;
@@ -223,7 +222,7 @@ final class ManagementAssembly {
 
   ApiTable aroundController(ApiTable table) {
     return table.intercept(
-        Interceptor.MANAGEMENT_READ, regular -> new ReadAdapter(regular, internal, _ -> null));
+        Interceptor.MANAGEMENT_READ, regular -> new ReadAdapter(regular, internal));
   }
 
   /// A dedicated controller serves no operation to clients, but its console reads the reports.
@@ -334,16 +333,13 @@ final class ManagementAssembly {
   /// Serves the operations on the Kafka port. Goes outside the table's audit handlers, which would
   /// log a management change as a change of topic settings.
   ApiTable around(ApiTable table) {
-    var aliases = new LegacyAliases(dispatcher, nodeId);
     BrokerFanOut coordinators = fanOut(REPORT_TIMEOUT_MS);
     return table
         .intercept(
             Interceptor.DEAD_LETTER_SOURCE,
             regular ->
                 new DeadLetterSourceCheck(regular, access.authorization(), coordinators, image))
-        .intercept(
-            Interceptor.MANAGEMENT_READ,
-            regular -> new ReadAdapter(regular, dispatcher, aliases::resolve))
+        .intercept(Interceptor.MANAGEMENT_READ, regular -> new ReadAdapter(regular, dispatcher))
         .intercept(
             Interceptor.MANAGEMENT_CHANGE, regular -> new ChangeAdapter(regular, dispatcher));
   }

@@ -78,7 +78,8 @@ public final class TopicHot extends AdminCommand {
       hot.forEach(it -> print(it.withCleanupPolicy(admin)));
       return ExitCode.OK;
     }
-    HotReport report = await("topic " + name, HotReport.of(admin, name)).withCleanupPolicy(admin);
+    HotReport report =
+        await("topic " + name, HotReport.of(admin, name, PATIENCE_MS)).withCleanupPolicy(admin);
     if (plan == null) {
       print(report);
     } else {

@@ -72,7 +72,7 @@ public final class KafkaTransport {
     return entries;
   }
 
-  public static DescribeConfigsResourceResult entry(String name, String value) {
+  private static DescribeConfigsResourceResult entry(String name, String value) {
     return new DescribeConfigsResourceResult()
         .setName(name)
         .setValue(value)

@@ -20,7 +20,6 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -36,17 +35,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves reads and plans through DescribeConfigs, as [KafkaTransport] specifies. Other resources
 /// go to the regular handler.
-///
-/// @param aliases resolves resource names outside [Operation#PREFIX]; null for regular resources
-public record ReadAdapter(
-    ApiHandler<ApiMessage> configs,
-    OperationDispatcher dispatcher,
-    Function<DescribeConfigsResource, @Nullable Read> aliases)
+public record ReadAdapter(ApiHandler<ApiMessage> configs, OperationDispatcher dispatcher)
     implements ApiHandler<ApiMessage> {
 
   /// A call whose response is encoded as configuration entries.
   @FunctionalInterface
-  public interface Read {
+  private interface Read {
     CompletionStage<List<DescribeConfigsResourceResult>> start(Caller caller);
   }
 
@@ -80,11 +74,10 @@ public record ReadAdapter(
 
   private @Nullable Read resolve(DescribeConfigsResource resource) {
     String name = resource.resourceName();
-    if (resource.resourceType() != ConfigResource.Type.TOPIC.id() || name == null) {
+    if (resource.resourceType() != ConfigResource.Type.TOPIC.id()
+        || name == null
+        || !name.startsWith(Operation.PREFIX)) {
       return null;
-    }
-    if (!name.startsWith(Operation.PREFIX)) {
-      return aliases.apply(resource);
     }
     return caller -> {
       String[] target = name.split("\\?", 2);

@@ -62,7 +62,7 @@ public record HotKeysCall(ClusterClients clients, Masks masks) implements CallHa
 
   private HotReport ask(String topic) throws CallFailure, InterruptedException {
     try {
-      return HotReport.of(clients.admin(), topic)
+      return HotReport.of(clients.admin(), topic, 1_000 * PATIENCE_SECONDS)
           .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
           .withCleanupPolicy(clients.admin());
     } catch (ExecutionException | TimeoutException e) {

@@ -1,5 +1,6 @@
 package io.millrace.management.hot;
 
+import io.millrace.management.hot.TrafficOperations.LocalRequest;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.peer.Peers;
 import io.millrace.replication.hosted.HostedTopic;
@@ -284,22 +285,21 @@ public final class HotPartitions implements ImageListener {
   private void gather(
       MetadataImage now, Map<String, Long> thresholds, Consumer<Map<String, TopicTraffic>> onEnd) {
     Map<String, TopicTraffic> all = new LinkedHashMap<>();
-    Map<Integer, List<String>> questions = new TreeMap<>();
+    Map<Integer, List<LocalRequest>> questions = new TreeMap<>();
     thresholds.forEach((name, minBytes) -> {
       all.put(name, here(now, name, minBytes));
       for (int broker : otherLeaders(now, name)) {
         questions
             .computeIfAbsent(broker, _ -> new ArrayList<>())
-            .add(TrafficQuestion.here(name, minBytes));
+            .add(new LocalRequest(name, minBytes));
       }
     });
     survey.ask(
         now,
         questions,
         answers -> {
-          for (Map<String, TopicTraffic> answer : answers) {
-            answer.forEach(
-                (name, topic) -> all.computeIfPresent(name, (_, known) -> known.with(topic)));
+          for (TopicTraffic answer : answers) {
+            all.computeIfPresent(answer.topic(), (_, known) -> known.with(answer));
           }
           onEnd.accept(all);
         });

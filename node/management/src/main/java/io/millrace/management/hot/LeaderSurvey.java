@@ -1,23 +1,23 @@
 package io.millrace.management.hot;
 
+import static io.millrace.management.hot.TrafficOperations.TOPIC_LOCAL;
+
+import io.millrace.admin.api.KafkaTransport;
+import io.millrace.management.hot.TrafficOperations.LocalRequest;
 import io.millrace.peer.BrokerClient;
 import io.millrace.peer.NoResponseException;
 import io.millrace.peer.Peers;
 import io.millrace.runtime.EventLoop;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,14 +35,12 @@ record LeaderSurvey(Peers peers, EventLoop loop, Executor lane) {
 
   private static final int TIMEOUT_MS = 5_000;
 
-  /// Asks each broker for its resources.
-  ///
-  /// @param questions names of resources, by broker
+  /// @param questions by broker
   /// @param onEnd gets the answers that came, once, in the lane or on the caller's thread
   void ask(
       MetadataImage image,
-      Map<Integer, List<String>> questions,
-      Consumer<List<Map<String, TopicTraffic>>> onEnd) {
+      Map<Integer, List<LocalRequest>> questions,
+      Consumer<List<TopicTraffic>> onEnd) {
     if (questions.isEmpty()) {
       onEnd.accept(List.of());
     } else {
@@ -52,12 +50,12 @@ record LeaderSurvey(Peers peers, EventLoop loop, Executor lane) {
 
   private void askAll(
       MetadataImage image,
-      Map<Integer, List<String>> questions,
-      Consumer<List<Map<String, TopicTraffic>>> onEnd) {
+      Map<Integer, List<LocalRequest>> questions,
+      Consumer<List<TopicTraffic>> onEnd) {
     var client =
         new BrokerClient(peers, "hot-partitions", () -> image, loop, TIMEOUT_MS)
             .withListenerFallback();
-    List<Map<String, TopicTraffic>> answers = new ArrayList<>();
+    List<TopicTraffic> answers = new ArrayList<>();
     Set<Integer> pending = new TreeSet<>(questions.keySet());
     IntConsumer onDone =
         id -> {
@@ -67,13 +65,11 @@ record LeaderSurvey(Peers peers, EventLoop loop, Executor lane) {
             lane.execute(() -> onEnd.accept(answers));
           }
         };
-    questions.forEach((id, resources) ->
+    questions.forEach((id, requests) ->
         client.onComplete(
-            client
-                .send(id, request(resources), DescribeConfigsResponseData.class)
-                .thenApplyAsync(response -> read(id, response), lane),
+            ask(client, id, requests),
             traffic -> {
-              answers.add(traffic);
+              answers.addAll(traffic);
               onDone.accept(id);
             },
             failure -> {
@@ -85,26 +81,20 @@ record LeaderSurvey(Peers peers, EventLoop loop, Executor lane) {
             }));
   }
 
-  private static DescribeConfigsRequestData request(List<String> resources) {
-    return new DescribeConfigsRequestData()
-        .setResources(
-            resources.stream()
-                .map(name ->
-                    new DescribeConfigsResource()
-                        .setResourceType(ConfigResource.Type.TOPIC.id())
-                        .setResourceName(name)
-                        .setConfigurationKeys(null))
-                .toList());
-  }
-
-  private static Map<String, TopicTraffic> read(int id, DescribeConfigsResponseData response) {
-    Map<String, String> entries = new LinkedHashMap<>();
-    for (DescribeConfigsResponseData.DescribeConfigsResult result : response.results()) {
-      if (result.errorCode() != Errors.NONE.code()) {
-        LOG.debug("broker {} on {}: {}", id, result.resourceName(), result.errorMessage());
-      }
-      result.configs().forEach(config -> entries.put(config.name(), config.value()));
-    }
-    return TopicTraffic.read(entries);
+  private CompletableFuture<List<TopicTraffic>> ask(
+      BrokerClient client, int broker, List<LocalRequest> requests) {
+    List<CompletableFuture<TopicTraffic>> topics =
+        requests.stream()
+            .map(it ->
+                client
+                    .send(
+                        broker,
+                        KafkaTransport.read(TOPIC_LOCAL, it),
+                        DescribeConfigsResponseData.class)
+                    .thenApplyAsync(
+                        response -> KafkaTransport.response(TOPIC_LOCAL, response), lane))
+            .toList();
+    return CompletableFuture.allOf(topics.toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> topics.stream().map(CompletableFuture::resultNow).toList());
   }
 }

@@ -12,12 +12,6 @@ import java.util.List;
 public record PartitionTraffic(
     int partition, long bytesIn, long size, long sampled, long error, List<KeyTraffic> keys) {
 
-  public PartitionTraffic {
-    if (bytesIn == 0) {
-      keys = List.of(); // Brokers of earlier releases report keys after their traffic has expired.
-    }
-  }
-
   /// The part of the partition's bytes that a key brings, from 0 to 1.
   public double share(KeyTraffic key) {
     return sampled == 0 ? 0 : (double) key.bytes() / sampled;

@@ -8,8 +8,8 @@
 /// | [KeySampler] | reads stored batches of hot partitions on a worker |
 /// | [KeyCount] | the busiest keys of one partition |
 /// | [LeaderSurvey] | asks the other leaders of a topic |
-/// | [TrafficQuestion] | what can be asked |
-/// | [TopicTraffic] | the figures of a topic, and their form in an answer |
+/// | [TrafficOperations] | the requests of clients and of other brokers |
+/// | [TopicTraffic] | the figures of a topic |
 ///
 /// Nothing here is called by the path of a produced record. Partitions count their bytes anyway,
 /// and keys are read from the log afterwards.

@@ -1,11 +1,9 @@
 package io.millrace.management.hot;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.LinkedHashMap;
+import io.millrace.admin.api.ApiJson;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class TopicTrafficTest {
@@ -27,16 +25,8 @@ class TopicTrafficTest {
                 new KeyTraffic(RecordKey.of("DFW"), 500),
                 new KeyTraffic(RecordKey.of("a/b"), 400)));
     TopicTraffic topic = new TopicTraffic("flights", 3, List.of(partition(0, 100_000), full));
-    Map<String, String> entries = new LinkedHashMap<>();
-    topic.addTo(entries);
-
-    assertThat(entries)
-        .containsEntry("flights/1/key/a%2Fb", "400")
-        .containsEntry("flights/partitions", "3");
-    entries.put("flights/1/colour", "5");
-    assertThat(TopicTraffic.read(entries)).containsExactly(Map.entry("flights", topic));
-    assertThatThrownBy(() -> TopicTraffic.read(Map.of("flights/1/in", "many")))
-        .isInstanceOf(IllegalArgumentException.class);
+    assertThat(ApiJson.readResponse(TrafficOperations.TOPIC_LOCAL, ApiJson.write(topic)))
+        .isEqualTo(topic);
   }
 
   @Test

@@ -59,20 +59,6 @@ class ManagementFuzzTest {
           "127.0.0.1",
           ReplicaPlan.OPERATION.path());
 
-  private static final List<String> ALIASES =
-      List.of(
-          "/report/traffic",
-          "/report/partitions",
-          "/report/readers",
-          "/report/groups",
-          "/report/tiered",
-          "/report/corrupt",
-          "/report/changes",
-          "/traffic",
-          "/traffic/here",
-          "events/traffic",
-          "events/traffic/1");
-
   private final FuzzPlan plan = new FuzzPlan(INPUTS);
   private final RandomGenerator random = plan.random();
 
@@ -83,9 +69,6 @@ class ManagementFuzzTest {
       NodeFuzzTest.createTopic(node, "events", Map.of());
       List<Operation<?, ?>> operations = node.assembly.operations().registry().operations();
       Set<Errors> seen = EnumSet.noneOf(Errors.class);
-      for (String alias : ALIASES) {
-        assertThat(errors(client, read(alias, "0"))).as(alias).containsExactly(Errors.NONE);
-      }
       for (int i = 0; plan.next(); i++) {
         ApiMessage request = request(operations.get(i % operations.size()));
         seen.addAll(errors(client, request));
@@ -119,7 +102,7 @@ class ManagementFuzzTest {
       query.add(name + "=" + value.replace("\"", ""));
     }
     return switch (random.nextInt(6)) {
-      case 0 -> read(maybeMutate(any(ALIASES)), any(VALUES));
+      case 0 -> read(maybeMutate(operation.path()), any(VALUES));
       case 1 ->
           KafkaTransport.change(operation, maybeMutate(any(WORDS)), maybeMutate(json.toString()));
       case 2, 3 -> read(maybeMutate(query.toString()), "");

@@ -6,9 +6,13 @@ import io.millrace.server.fuzz.FuzzClient;
 import io.millrace.server.fuzz.FuzzedNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -18,6 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Keys are parts of records: the traffic of a topic is for those who may read it.
 class TrafficRightsTest {
+
+  private static final String TOPIC = "/millrace/v1/topic-traffic?topic=";
+  private static final String HOT = "/millrace/v1/hot-topics";
+  private static final String TOPIC_LOCAL =
+      "/millrace/v1/topic-traffic/local?topic=open&even_bytes=0";
+  private static final String HOT_LOCAL = HOT + "/local";
 
   @TempDir Path dir;
 
@@ -44,51 +54,52 @@ class TrafficRightsTest {
       assertThat(errors(client, ShortOfRights.CLIENT))
           .containsExactlyInAnyOrderEntriesOf(
               Map.of(
-                  "open", Errors.NONE,
-                  "open/traffic", Errors.NONE,
-                  "secret/traffic", Errors.TOPIC_AUTHORIZATION_FAILED,
-                  "missing/traffic", Errors.UNKNOWN_TOPIC_OR_PARTITION,
-                  "/traffic", Errors.NONE,
-                  "open/traffic/0", Errors.CLUSTER_AUTHORIZATION_FAILED,
-                  "/traffic/here", Errors.CLUSTER_AUTHORIZATION_FAILED,
-                  "open/other", Errors.INVALID_TOPIC_EXCEPTION));
+                  "open",
+                  Errors.NONE,
+                  TOPIC + "open",
+                  Errors.NONE,
+                  TOPIC + "secret",
+                  Errors.TOPIC_AUTHORIZATION_FAILED,
+                  TOPIC + "missing",
+                  Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                  HOT,
+                  Errors.NONE,
+                  TOPIC_LOCAL,
+                  Errors.CLUSTER_AUTHORIZATION_FAILED,
+                  HOT_LOCAL,
+                  Errors.CLUSTER_AUTHORIZATION_FAILED,
+                  "open/other",
+                  Errors.INVALID_TOPIC_EXCEPTION));
       assertThat(errors(client, "anybody"))
-          .containsEntry("secret/traffic", Errors.NONE)
-          .containsEntry("open/traffic/0", Errors.NONE)
-          .containsEntry("/traffic/here", Errors.NONE);
+          .containsEntry(TOPIC + "secret", Errors.NONE)
+          .containsEntry(TOPIC_LOCAL, Errors.NONE)
+          .containsEntry(HOT_LOCAL, Errors.NONE);
     }
   }
 
   private static Map<String, Errors> errors(FuzzClient client, String clientId) throws IOException {
-    StringBuilder resources = new StringBuilder();
+    var request = new DescribeConfigsRequestData();
     for (String name :
-        new String[] {
-          "open",
-          "open/traffic",
-          "secret/traffic",
-          "missing/traffic",
-          "/traffic",
-          "open/traffic/0",
-          "/traffic/here",
-          "open/other"
-        }) {
-      resources
-          .append("{resourceType=2 resourceName=")
-          .append(name)
-          .append(" configurationKeys=null} ");
+        List.of(
+            "open",
+            TOPIC + "open",
+            TOPIC + "secret",
+            TOPIC + "missing",
+            HOT,
+            TOPIC_LOCAL,
+            HOT_LOCAL,
+            "open/other")) {
+      request
+          .resources()
+          .add(
+              new DescribeConfigsResource()
+                  .setResourceType(ConfigResource.Type.TOPIC.id())
+                  .setResourceName(name)
+                  .setConfigurationKeys(null));
     }
     var answer =
         (DescribeConfigsResponseData)
-            client
-                .ask(
-                    clientId,
-                    ApiKeys.DESCRIBE_CONFIGS,
-                    (short) 4,
-                    RequestText.parse(
-                        ApiKeys.DESCRIBE_CONFIGS,
-                        "{resources=[" + resources.toString().trim() + "]}",
-                        Map.of()))
-                .data();
+            client.ask(clientId, ApiKeys.DESCRIBE_CONFIGS, (short) 4, request).data();
     Map<String, Errors> errors = new TreeMap<>();
     for (DescribeConfigsResult result : answer.results()) {
       errors.put(result.resourceName(), Errors.forCode(result.errorCode()));

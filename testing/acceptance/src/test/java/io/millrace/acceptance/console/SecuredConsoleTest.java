@@ -201,7 +201,8 @@ class SecuredConsoleTest {
 
   @Test
   void onlyNodesGetReports() {
-    var report = List.of(new ConfigResource(ConfigResource.Type.TOPIC, "/report/traffic"));
+    var report =
+        List.of(new ConfigResource(ConfigResource.Type.TOPIC, "/millrace/v1/traffic/local"));
     try (Clients bob = clients("bob")) {
       assertThatThrownBy(() -> bob.admin().describeConfigs(report).all().get())
           .hasCauseInstanceOf(ClusterAuthorizationException.class);

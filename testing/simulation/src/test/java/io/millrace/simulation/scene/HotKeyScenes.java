@@ -2,18 +2,14 @@ package io.millrace.simulation.scene;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.management.hot.TopicTraffic;
+import io.millrace.management.hot.TrafficOperations;
 import io.millrace.management.hot.advice.HotReport;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
@@ -86,20 +82,7 @@ public final class HotKeyScenes {
 
   /// Sends the request that the console and the command use.
   private HotReport report() {
-    var resource =
-        new DescribeConfigsRequestData.DescribeConfigsResource()
-            .setResourceType(ConfigResource.Type.TOPIC.id())
-            .setResourceName("orders/traffic")
-            .setConfigurationKeys(null);
-    var response =
-        (DescribeConfigsResponseData)
-            site.send(new DescribeConfigsRequestData().setResources(List.of(resource)));
-    Map<String, String> entries = new TreeMap<>();
-    response
-        .results()
-        .getFirst()
-        .configs()
-        .forEach(entry -> entries.put(entry.name(), entry.value()));
-    return new HotReport(TopicTraffic.read(entries).get("orders"));
+    var request = new TrafficOperations.TopicRequest("orders");
+    return new HotReport(site.read(TrafficOperations.TOPIC, request).topics().getFirst());
   }
 }

@@ -1,20 +1,20 @@
 package io.millrace.management.hot.advice;
 
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.api.Operation;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.text.ShellCommand;
 import io.millrace.management.hot.KeyTraffic;
 import io.millrace.management.hot.PartitionTraffic;
 import io.millrace.management.hot.RecordKey;
 import io.millrace.management.hot.TopicTraffic;
-import io.millrace.management.hot.TrafficQuestion;
+import io.millrace.management.hot.TrafficOperations;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -47,12 +47,10 @@ public record HotReport(TopicTraffic traffic, boolean compacted) {
 
   /// Asks any broker for a topic. It fails with `InvalidTopicException` where the cluster is not
   /// Millrace's.
-  public static KafkaFuture<HotReport> of(Admin admin, String topic) {
-    return read(admin, topic + TrafficQuestion.SUFFIX, new DescribeConfigsOptions())
-        .thenApply(topics -> {
-          TopicTraffic found = topics.get(topic);
-          return new HotReport(found == null ? new TopicTraffic(topic, 0, List.of()) : found);
-        });
+  public static KafkaFuture<HotReport> of(Admin admin, String topic, int timeoutMs) {
+    return new ManagementClient(admin, timeoutMs)
+        .read(TrafficOperations.TOPIC, new TrafficOperations.TopicRequest(topic))
+        .thenApply(traffic -> new HotReport(traffic.topics().getFirst()));
   }
 
   /// Reads the cleanup policy, which [#cures] depends on, if the caller may describe it. Blocks.
@@ -78,24 +76,9 @@ public record HotReport(TopicTraffic traffic, boolean compacted) {
   ///
   /// @param timeoutMs after which it fails
   public static KafkaFuture<List<HotReport>> ofAll(Admin admin, int timeoutMs) {
-    return read(admin, TrafficQuestion.SUFFIX, new DescribeConfigsOptions().timeoutMs(timeoutMs))
-        .thenApply(topics -> topics.values().stream().map(HotReport::new).toList());
-  }
-
-  private static KafkaFuture<Map<String, TopicTraffic>> read(
-      Admin admin, String name, DescribeConfigsOptions options) {
-    ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-    return admin
-        .describeConfigs(List.of(resource), options)
-        .all()
-        .thenApply(answer -> {
-          Map<String, String> entries = new LinkedHashMap<>();
-          Config config = answer.get(resource);
-          if (config != null) {
-            config.entries().forEach(entry -> entries.put(entry.name(), entry.value()));
-          }
-          return TopicTraffic.read(entries);
-        });
+    return new ManagementClient(admin, timeoutMs)
+        .read(TrafficOperations.HOT, new Operation.NoParameters())
+        .thenApply(traffic -> traffic.topics().stream().map(HotReport::new).toList());
   }
 
   /// The part of all bytes that each partition would get if all got the same, from 0 to 1.
