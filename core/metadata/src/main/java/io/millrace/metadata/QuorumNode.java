@@ -9,6 +9,7 @@ import io.millrace.metadata.broker.RegionStartCheck;
 import io.millrace.metadata.broker.RestoreCheck;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
+import io.millrace.metadata.config.OldNodeWarning;
 import io.millrace.metadata.config.QuorumEndpoints;
 import io.millrace.metadata.config.QuorumSettings;
 import io.millrace.metadata.config.RegionSettings;
@@ -166,6 +167,7 @@ public final class QuorumNode {
     restoreCheck = new RestoreCheck(metadataLoop, channel, images::image, raft.history());
     images.add((_, image, _) -> raft.history().onImage(image));
     images.add((delta, image, _) -> markers.onImage(delta, image));
+    images.add(new OldNodeWarning(metadataLoop));
     snapshots = new SnapshotSchedule(world, metadataLoop, raft, config);
     controller =
         host == null

@@ -8,7 +8,6 @@ import io.millrace.metadata.QuorumNode;
 import io.millrace.peer.Leaders;
 import io.millrace.peer.Peers;
 import io.millrace.runtime.EventLoop;
-import io.millrace.spi.TopicGrowth.Target;
 import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.Deadlines;
 import io.millrace.spi.management.OperationRegistry;
@@ -38,13 +37,6 @@ final class InitialOffsetCalls {
   private static final Operation<Commit, Progress> COMMIT =
       Operation.internal("groups/added-partitions", Commit.class, new TypeReference<>() {});
 
-  record LegacyCommit(List<Target> targets, boolean asCopies, List<Integer> shards) {}
-
-  /// The operation of release 0.6. It covers only future partitions, and returns only the shards
-  /// that have committed.
-  private static final Operation<LegacyCommit, List<Integer>> LEGACY_COMMIT =
-      Operation.internal("groups/initial-offsets", LegacyCommit.class, new TypeReference<>() {});
-
   private final QuorumNode quorum;
   private final InitialOffsets offsets;
   private final EventLoop loop;
@@ -60,7 +52,6 @@ final class InitialOffsetCalls {
 
   void register(OperationRegistry registry) {
     registry.read(COMMIT, (_, request) -> commitHere(request));
-    registry.read(LEGACY_COMMIT, (_, request) -> commitHere(request));
   }
 
   /// Completes on the loop.
@@ -70,32 +61,7 @@ final class InitialOffsetCalls {
     return Deadlines.run(
         loop,
         CALL_TIMEOUT_MS,
-        () ->
-            brokers.isSelf(broker)
-                ? commitHere(request)
-                : brokers
-                    .call(broker, COMMIT, request)
-                    .exceptionallyCompose(failure ->
-                        BrokerFanOut.isUnsupported(failure)
-                            ? callLegacy(broker, request)
-                            : CompletableFuture.failedFuture(failure)));
-  }
-
-  private CompletableFuture<Progress> callLegacy(int broker, Commit request) {
-    List<Target> targets =
-        request.growths.stream().map(it -> new Target(it.topic(), it.to())).toList();
-    return brokers
-        .call(broker, LEGACY_COMMIT, new LegacyCommit(targets, request.asCopies, request.shards))
-        .thenApply(committed -> new Progress(committed, List.of()));
-  }
-
-  private CompletableFuture<List<Integer>> commitHere(LegacyCommit request) {
-    List<Growth> growths =
-        request.targets.stream()
-            .map(it -> new Growth(it.topic(), Integer.MAX_VALUE, it.partitions()))
-            .toList();
-    return commitHere(new Commit(growths, request.asCopies, request.shards))
-        .thenApply(Progress::committed);
+        () -> brokers.isSelf(broker) ? commitHere(request) : brokers.call(broker, COMMIT, request));
   }
 
   private CompletableFuture<Progress> commitHere(Commit request) {

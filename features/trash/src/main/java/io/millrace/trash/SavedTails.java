@@ -3,7 +3,6 @@ package io.millrace.trash;
 import io.millrace.log.LogView;
 import io.millrace.log.Trashable;
 import io.millrace.log.format.LogFiles;
-import io.millrace.log.format.OffsetCheckpoint;
 import io.millrace.log.history.TruncationDriver.Saved;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.OwnedLog;
@@ -12,7 +11,6 @@ import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.FileCopies;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,10 +109,6 @@ record SavedTails(Trash trash, HostedLog hosted, TopicIdPartition id) {
     item.sync();
     if (item.note().cause() == TrashCause.CONFLICT) {
       long offset = item.note().extent().start();
-      OffsetCheckpoint.write(
-          trash.disk,
-          item.folder().resolve(Trash.CONFLICT_MARKER),
-          Map.of(hosted.partition(), offset));
       LOG.error(
           "{}: the leader lacks committed records from offset {} on. They are saved in {}",
           hosted.partition(),

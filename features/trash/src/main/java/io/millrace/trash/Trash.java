@@ -56,8 +56,8 @@ public final class Trash implements DirectoryTrash {
 
   private static final int MAX_REPORTED_EVICTIONS = 100;
 
-  /// An [OffsetCheckpoint] that marks a [TrashCause#CONFLICT] for earlier releases.
-  static final String CONFLICT_MARKER = "truncation-offset-checkpoint";
+  /// An [OffsetCheckpoint] that marks a [TrashCause#CONFLICT] in the data of releases before 0.4.
+  private static final String CONFLICT_MARKER = "truncation-offset-checkpoint";
 
   /// Records that were deleted early, or never kept, for lack of space.
   public record Eviction(TopicPartition partition, long timeMs) {}

@@ -151,12 +151,6 @@ public final class ModuleKeys {
         "How long a restarted broker waits for its preferred leaderships, so that clients can"
             + " learn its address. Failovers do not wait. Set it on brokers and controllers.");
     all.define(
-        "warm.up.enable",
-        Type.BOOLEAN,
-        true,
-        Importance.LOW,
-        "Has no effect. It is accepted because release 0.7 had it.");
-    all.define(
         TopicGrowth.ENABLE,
         Type.BOOLEAN,
         true,

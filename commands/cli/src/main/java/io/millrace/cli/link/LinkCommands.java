@@ -1,14 +1,12 @@
 package io.millrace.cli.link;
 
 import io.millrace.admin.api.Operation;
-import io.millrace.admin.link.LinkClient;
 import io.millrace.admin.link.LinkOperations;
 import io.millrace.admin.link.LinkOperations.LinkName;
 import io.millrace.admin.link.LinkPlan;
 import io.millrace.cli.command.AcceptOption;
 import io.millrace.cli.command.CommandGroup;
 import io.millrace.toolkit.Console;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 
@@ -63,7 +61,7 @@ public final class LinkCommands {
             new LinkChange<>(console, operation) {
               @Mixin final AcceptOption accept = new AcceptOption();
 
-              private boolean hasTimeout =
+              private final boolean hasTimeout =
                   operation.equals(LinkOperations.PROMOTE)
                       || operation.equals(LinkOperations.REVERSE);
 
@@ -71,20 +69,6 @@ public final class LinkCommands {
               LinkName request() {
                 return new LinkName(
                     name, accept.names(), hasTimeout ? 1_000L * client.timeoutSeconds() : null);
-              }
-
-              @Override
-              LinkPlan plan(LinkClient links) {
-                try {
-                  return super.plan(links);
-                } catch (InvalidRequestException e) {
-                  if (!String.valueOf(e.getMessage()).contains("Unknown parameter 'timeout_ms'")) {
-                    throw e;
-                  }
-                  console.note("Brokers before 0.7 do not cancel a switch that exceeds --timeout.");
-                  hasTimeout = false;
-                  return super.plan(links);
-                }
               }
             });
     line.getCommandSpec().usageMessage().description(description);

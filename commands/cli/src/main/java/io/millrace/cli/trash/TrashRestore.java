@@ -11,7 +11,6 @@ import io.millrace.cli.command.PlanOutput;
 import io.millrace.toolkit.Console;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -84,12 +83,7 @@ final class TrashRestore extends TrashCommand {
     PlanOutput.print(console, plan.review());
     if (execute) {
       accept.require(plan.review());
-      TrashOperations.Restore request = plan.request(settings, accept.names());
-      try {
-        apply(management, TrashOperations.RESTORE, request);
-      } catch (InvalidRequestException e) {
-        apply(management, TrashOperations.RESTORE, request.forEarlierRelease(e));
-      }
+      apply(management, TrashOperations.RESTORE, plan.request(settings, accept.names()));
     }
     finish(plan, execute, entry.type() + " " + plan.target() + " restored");
   }

@@ -118,7 +118,6 @@ final class TlsNodes implements AutoCloseable {
     node.put("super.users", "User:CN=node;User:CN=admin");
     node.put("delegation.token.secret.key", "secret");
     node.put("audit.log.file", directory.resolve("audit" + id).toString());
-    node.put("warm.up.enable", "false");
     settings.put(id, node);
     return node;
   }

@@ -18,23 +18,16 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.Test;
 
-/// Each value that a release's [SettingProbe] has accepted is still accepted in the same place.
+/// Each value that the latest release's [SettingProbe] has accepted is still accepted in the same
+/// place.
 class ReleasedSettingsTest {
   private static final Path RELEASES =
       Path.of("../../testing/acceptance/src/test/resources/releases");
-
-  /// Release 0.6 accepted these, and then failed or never became ready.
-  private static final List<String> UNWORKABLE =
-      List.of(
-          "FILE controller.quorum.election.timeout.ms 2147483647",
-          "FILE controller.quorum.append.linger.ms 524288",
-          "FILE controller.quorum.append.linger.ms 2147483647");
 
   @Test
   void everyValueThatAReleaseAcceptedIsStillAccepted() throws Exception {
     Set<String> accepted = recorded();
     assertThat(accepted).contains("ALL_BROKERS log.flush.interval.ms -1");
-    UNWORKABLE.forEach(accepted::remove);
 
     var probe = new SettingProbe();
     List<String> refused = new ArrayList<>();

@@ -42,14 +42,14 @@ public final class Failures {
     }
   }
 
-  /// The same for a management operation that release 0.8 has added.
+  /// The same for a management operation that Kafka and releases before 0.8 may lack.
   public static <T> T awaitSince08(String what, KafkaFuture<T> future) {
     try {
       return await(what, future);
     } catch (CommandFailure failure) {
       if (failure.getCause() instanceof Throwable cause && BrokerFanOut.isUnsupported(cause)) {
         throw CommandFailure.failed(
-            what + ": a broker runs a release before 0.8, and cannot enforce this",
+            what + ": a broker runs Apache Kafka or a release before 0.8",
             "upgrade all nodes, and repeat the command");
       }
       throw failure;

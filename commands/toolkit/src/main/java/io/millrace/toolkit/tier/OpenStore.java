@@ -1,11 +1,8 @@
 package io.millrace.toolkit.tier;
 
-import io.millrace.admin.plan.Review;
-import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.runtime.real.RealWorld;
 import io.millrace.tiering.host.TierLane;
 import io.millrace.tiering.restore.OwnerProbe;
-import io.millrace.tiering.restore.TierRestoreReview;
 import io.millrace.tiering.store.Owner;
 import io.millrace.tiering.store.PartitionManifest;
 import io.millrace.tiering.store.SegmentStore.Done;
@@ -64,15 +61,6 @@ public final class OpenStore implements AutoCloseable {
 
   ProbeObjects probes() {
     return store.probes();
-  }
-
-  /// For brokers of an earlier release, which cannot review a restore.
-  Review reviewLocally(RecoveryOperations.TierRestoreRequest request) {
-    try (var _ = Deadline.current().pause()) {
-      return new TierRestoreReview(store, new TierLane(world.loops().getFirst()))
-          .review(request)
-          .join();
-    }
   }
 
   Optional<Owner> owner(TopicIdPartition partition) {

@@ -2,7 +2,6 @@ package io.millrace.toolkit.tier;
 
 import io.millrace.admin.api.ManagementClient;
 import io.millrace.admin.plan.Review;
-import io.millrace.admin.plan.Risk;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.recovery.RecoveryOperations.TierRestoreRequest;
 import io.millrace.tiering.store.StoreSettings;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -29,10 +27,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +92,7 @@ public record RestoreTarget(Admin admin, String clusterId) {
     Long marker = drill || topicIds.isEmpty() ? null : writeMarker(store.probes());
     try {
       return topicIds.stream().gather(Gatherers.windowFixed(TOPICS_PER_REVIEW)).toList().stream()
-          .map(ids -> review(store, new TierRestoreRequest(ids, marker), drill))
+          .map(ids -> review(new TierRestoreRequest(ids, marker)))
           .reduce(Review.SAFE, Review::and);
     } finally {
       if (marker != null) {
@@ -106,28 +101,14 @@ public record RestoreTarget(Admin admin, String clusterId) {
     }
   }
 
-  private Review review(OpenStore store, TierRestoreRequest request, boolean drill) {
+  private Review review(TierRestoreRequest request) {
     Deadline deadline = Deadline.current();
     deadline.renew();
     // A management call gets half of the remaining time, and this one needs all of `--timeout`.
     deadline.remaining().ifPresent(deadline::extend);
     var management = new ManagementClient(admin, Integer.MAX_VALUE);
-    var response =
-        Map.of(request, management.read(RecoveryOperations.REVIEW_TIER_RESTORE, request));
-    if (Stream.of(
-            ResourceNotFoundException.class,
-            InvalidTopicException.class,
-            TopicAuthorizationException.class)
-        .noneMatch(unsupported -> Failures.failedWith(unsupported, response, request))) {
-      return Failures.await("the review", response, request);
-    }
-    return (drill ? Review.SAFE : store.reviewLocally(request))
-        .and(
-            Review.of(
-                Risk.of(
-                    Risk.Kind.UNKNOWN,
-                    "cluster",
-                    "Its release cannot confirm that it uses this store.")));
+    return Failures.awaitSince08(
+        "the review", management.read(RecoveryOperations.REVIEW_TIER_RESTORE, request));
   }
 
   /// Null with read-only credentials, which are enough for a plan.

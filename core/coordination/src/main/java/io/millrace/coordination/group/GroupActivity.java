@@ -3,7 +3,6 @@ package io.millrace.coordination.group;
 import io.millrace.metadata.link.LinkedTopic;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.GroupType;
@@ -35,13 +34,6 @@ public record GroupActivity(
     List<String> copiedTopics,
     List<String> subscribedTopics,
     int workerMembers) {
-
-  /// Earlier releases send no topics.
-  public GroupActivity {
-    assignedTopics = Objects.requireNonNullElse(assignedTopics, List.of());
-    copiedTopics = Objects.requireNonNullElse(copiedTopics, List.of());
-    subscribedTopics = Objects.requireNonNullElse(subscribedTopics, List.of());
-  }
 
   public static final String SHARE = "share";
 

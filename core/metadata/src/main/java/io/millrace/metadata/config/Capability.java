@@ -40,6 +40,9 @@ public enum Capability {
     CONTROLLERS
   }
 
+  /// The first capability of the oldest release that may share a cluster with this one.
+  static final Capability OLDEST_PEER = DISK_REPORTS;
+
   private static final String PREFIX = "millrace.";
 
   private final String firstRelease;
@@ -70,6 +73,17 @@ public enum Capability {
   /// Whether the broker runs Apache Kafka, or a release that registers no capabilities.
   public static boolean lacksAll(BrokerRegistration broker) {
     return broker.supportedFeatures().keySet().stream().noneMatch(name -> name.startsWith(PREFIX));
+  }
+
+  /// Whether a node with these supported features runs a release before that of [#OLDEST_PEER].
+  /// Releases without any capability pass for Apache Kafka.
+  static boolean isTooOld(Set<String> features) {
+    return !features.contains(OLDEST_PEER.feature)
+        && features.stream().anyMatch(name -> name.startsWith(PREFIX));
+  }
+
+  String firstRelease() {
+    return firstRelease;
   }
 
   public boolean isIn(BrokerRegistrationRequestData registration) {

@@ -50,11 +50,6 @@ public record LagSnapshot(
 
   public record Arrival(TopicPartition partition, long offset, long timeMs) {}
 
-  /// Releases before 0.7 send no next records.
-  public LagSnapshot {
-    nextRecords = Objects.requireNonNullElse(nextRecords, List.of());
-  }
-
   /// Before any lookup of records.
   public LagSnapshot(
       boolean complete,

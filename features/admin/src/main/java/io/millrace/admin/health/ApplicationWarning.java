@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -19,11 +18,6 @@ public record ApplicationWarning(
     List<String> groups,
     List<String> transactionalIds) {
   static final String CHECK = "applications";
-
-  /// Releases before 0.7 send no transactional ids.
-  public ApplicationWarning {
-    transactionalIds = Objects.requireNonNullElse(transactionalIds, List.of());
-  }
 
   public static final Operation<Operation.NoParameters, ClusterReport<List<ApplicationWarning>>>
       OPERATION =

@@ -4,7 +4,6 @@ import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Reviewed;
 import io.millrace.admin.plan.Risk;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The plan of a change to a link. A change that is not possible has no plan: it fails with the
@@ -48,18 +47,7 @@ public record LinkPlan(
       String atomicity,
       @Nullable List<String> splitTransactionalIds,
       List<Risk.Range> recopying,
-      @Nullable Integer leaseMs) {
-
-    /// Earlier releases send only the first five components.
-    public Assessment {
-      recopying = Objects.requireNonNullElse(recopying, List.of());
-    }
-  }
-
-  /// Earlier releases send no review.
-  public LinkPlan {
-    review = Objects.requireNonNullElse(review, Review.SAFE);
-  }
+      @Nullable Integer leaseMs) {}
 
   public boolean changesLink() {
     return from != to || entry != null;

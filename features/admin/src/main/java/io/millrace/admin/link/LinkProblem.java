@@ -27,8 +27,7 @@ public record LinkProblem(Kind kind, String text) {
     return new LinkProblem(Kind.OTHER, text);
   }
 
-  /// Decodes a problem that has travelled as text: in the error response of another cluster, or in
-  /// the status of release 0.6 or earlier.
+  /// Decodes a problem that has travelled as text, in the error response of another cluster.
   public static LinkProblem parse(String text) {
     if (text.contains(LinkStatus.TWO_PRIMARIES)) {
       return new LinkProblem(Kind.TWO_PRIMARIES, text);

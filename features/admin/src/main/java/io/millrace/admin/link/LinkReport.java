@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -22,12 +21,6 @@ public record LinkReport(
     List<SavedTail> tails,
     List<LinkGap> gaps,
     List<SwitchOffsets> switches) {
-
-  /// Earlier releases send neither gaps nor switches.
-  public LinkReport {
-    gaps = Objects.requireNonNullElse(gaps, List.of());
-    switches = Objects.requireNonNullElse(switches, List.of());
-  }
 
   /// A side topic has the name of its topic with this suffix, and the same partitions.
   public static final String SIDE_TOPIC_SUFFIX = ".diverged";

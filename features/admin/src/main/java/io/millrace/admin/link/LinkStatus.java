@@ -1,7 +1,6 @@
 package io.millrace.admin.link;
 
 import java.util.List;
-import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +33,6 @@ public record LinkStatus(
     List<LinkedTopicStatus> topics,
     List<LinkGap> gaps,
     List<LedgerEntry> history) {
-
-  /// Earlier releases send no kinds, gaps or history.
-  public LinkStatus {
-    problemKinds =
-        Objects.requireNonNullElse(
-            problemKinds, LinkProblem.kinds(problems.stream().map(LinkProblem::parse)));
-    gaps = Objects.requireNonNullElse(gaps, List.of());
-    history = Objects.requireNonNullElse(history, List.of());
-  }
 
   public static final String WHOLE_TRANSACTIONS = "whole transactions";
 

@@ -6,7 +6,6 @@ import io.millrace.admin.plan.Consent;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Reviewed;
 import java.util.List;
-import java.util.Objects;
 
 /// The plan of the `replication-factor` operation.
 ///
@@ -20,11 +19,6 @@ public record ReplicaPlan(String topic, List<Assignment> partitions, Review revi
           "Starts reassignments that raise a topic's replication factor.",
           Request.class,
           new TypeReference<>() {});
-
-  /// Earlier releases send no review.
-  public ReplicaPlan {
-    review = Objects.requireNonNullElse(review, Review.SAFE);
-  }
 
   public record Request(String topic, int factor, List<String> accept) implements Consent {
     public Request(String topic, int factor) {

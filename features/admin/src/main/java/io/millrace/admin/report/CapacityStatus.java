@@ -6,7 +6,6 @@ import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import io.millrace.runtime.budget.BudgetUsage;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +22,6 @@ public record CapacityStatus(
     @Nullable List<TopicPartition> refusingProducers,
     int trashEvictions,
     List<BudgetUsage> budgets) {
-
-  public CapacityStatus {
-    // Earlier releases do not report them.
-    budgets = Objects.requireNonNullElse(budgets, List.of());
-  }
 
   public static final Operation<Operation.NoParameters, ClusterReport<CapacityStatus>> OPERATION =
       Operation.status(
@@ -50,10 +44,6 @@ public record CapacityStatus(
       long secondsUntilFull,
       List<TopicPartition> unwritable,
       List<Unused> unused) {
-    public Space {
-      // Earlier releases do not report it.
-      unused = Objects.requireNonNullElse(unused, List.of());
-    }
 
     Space restrictedTo(Predicate<String> topics) {
       return new Space(

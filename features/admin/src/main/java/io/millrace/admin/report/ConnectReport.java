@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
@@ -31,12 +30,6 @@ public record ConnectReport(
           "Failed Kafka Connect connectors and tasks, and whether workers are running.",
           Operation.NoParameters.class,
           new TypeReference<>() {});
-
-  public ConnectReport {
-    // Brokers of earlier releases omit both.
-    runningCaptures = Objects.requireNonNullElse(runningCaptures, List.of());
-    heartbeats = Objects.requireNonNullElse(heartbeats, List.of());
-  }
 
   /// A report without captures.
   public ConnectReport(

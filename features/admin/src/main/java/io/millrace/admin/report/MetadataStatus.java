@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +35,6 @@ public record MetadataStatus(
           "The cluster's incarnation id, restores of its metadata, logs that the restored metadata does not list, and the repair of lost replicas.",
           Operation.NoParameters.class,
           new TypeReference<>() {});
-
-  /// Earlier releases report neither list.
-  public MetadataStatus {
-    unreportedBrokers = Objects.requireNonNullElse(unreportedBrokers, List.of());
-    pausedCopies = Objects.requireNonNullElse(pausedCopies, List.of());
-  }
 
   /// A `-stray` folder with records that restored metadata does not assign to the broker.
   public record UnlistedLog(TopicPartition partition, String folder) {}

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.jspecify.annotations.Nullable;
 
 /// The operations on the trash. They need ACLs on the entry's topic or group, and none on the
@@ -76,16 +75,6 @@ public final class TrashOperations {
         List<String> config,
         List<String> accept) {
       this(name, type, as, config, accept, null);
-    }
-
-    /// The request to send instead, if a broker before release 0.8 has rejected this one.
-    ///
-    /// @throws InvalidRequestException the same one, if it has another cause
-    public Restore forEarlierRelease(InvalidRequestException rejection) {
-      if (!String.valueOf(rejection.getMessage()).contains("Unknown parameter 'min_groups'")) {
-        throw rejection;
-      }
-      return new Restore(name, type, as, config, accept);
     }
   }
 

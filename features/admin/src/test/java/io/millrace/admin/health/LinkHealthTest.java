@@ -72,14 +72,6 @@ class LinkHealthTest {
   }
 
   @Test
-  void theStatusOfAnEarlierReleaseGetsItsKindsFromItsTexts() {
-    LinkStatus status = link(LinkState.PRIMARY, null, LinkProblem.twoPrimaries("Choose one."));
-    String released = ApiJson.write(status).replace("problem_kinds", "omitted");
-
-    assertThat(ApiJson.read(LinkStatus.class, released)).isEqualTo(status);
-  }
-
-  @Test
   void namesNoTopic() {
     assertThat(
             LinkHealth.problems(

@@ -272,16 +272,17 @@ public final class LinkHost {
 
   public CompletableFuture<PeerInfo> handshake(Link link, ClusterIdentity cluster) {
     return call(
-        link,
-        cluster,
-        PeerOperations.HANDSHAKE,
-        receiver ->
-            new Handshake(
-                link.name(),
-                clusterId(),
-                !link.prefix().isEmpty(),
-                settings.tierStore(),
-                receiver.keepsLedger() ? identity().incarnation() : null));
+            link,
+            cluster,
+            PeerOperations.HANDSHAKE,
+            receiver ->
+                new Handshake(
+                    link.name(),
+                    clusterId(),
+                    !link.prefix().isEmpty(),
+                    settings.tierStore(),
+                    receiver.keepsLedger() ? identity().incarnation() : null))
+        .thenApply(PeerInfo::requireSupportedRelease);
   }
 
   /// Empty if the work fails or takes too long.

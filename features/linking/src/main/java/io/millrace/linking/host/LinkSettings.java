@@ -19,8 +19,7 @@ public record LinkSettings(
     int fetchers,
     String tierStore,
     long offsetRetentionMs) {
-  public static final String TIER_STORE = "tier.store";
-
+  private static final String TIER_STORE = "tier.store";
   private static final String SYNC_INTERVAL = "link.sync.interval.ms";
   private static final String FETCHERS = "link.fetchers";
 

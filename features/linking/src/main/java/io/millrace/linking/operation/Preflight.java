@@ -211,7 +211,6 @@ record Preflight(LinkHost host, LinkSpec spec) {
             host.sourceInfo(link)
                 .thenAccept(info -> checkRole(new SourceRole(link, info, topics), warnings)),
             new SyncReview(host, link).beforeCreation(source).thenAccept(risks::addAll),
-            new TierStoreCheck(host, link).run(source).thenAccept(warnings::addAll),
             acls ? new AclSync(host, link).check() : completedFuture(null),
             Boolean.TRUE.equals(spec.quotas())
                 ? new QuotaSync(host, link).check()

@@ -45,6 +45,7 @@ import org.apache.kafka.image.TopicImage;
 public record StatusReader(LinkHost host) {
   private static final int MAX_ERRORS = 20;
   private static final int MAX_HISTORY = 20;
+  private static final String NOT_REPORTED = "The link's coordinator has not reported.";
 
   /// The stored times of compacted topics are too coarse to judge a shorter delay.
   private static final long MIN_OVERDUE_MS = 60_000;
@@ -174,7 +175,7 @@ public record StatusReader(LinkHost host) {
         problems,
         LinkProblem.kinds(
             Stream.concat(
-                progress.allProblems().stream(),
+                progress.typedProblems().stream(),
                 problems.stream().skip(progress.problems().size()).map(LinkProblem::other))),
         access.lines(progress.skipped()),
         visible,
@@ -235,8 +236,8 @@ public record StatusReader(LinkHost host) {
         .orElse(
             new LinkProgress(
                 null,
-                List.of("The link's coordinator has not reported."),
-                null,
+                List.of(NOT_REPORTED),
+                List.of(LinkProblem.other(NOT_REPORTED)),
                 List.of(),
                 Map.of(),
                 0,

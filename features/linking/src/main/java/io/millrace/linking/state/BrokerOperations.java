@@ -16,24 +16,19 @@ public final class BrokerOperations {
 
   /// What the coordinator found in its last round.
   ///
-  /// @param problems the texts of `typedProblems`, which earlier releases neither send nor read
+  /// @param problems the texts of `typedProblems`
   /// @param failures why a topic is no longer mirrored, by name
   /// @param cutDelayMs how long mirrored commits have been waiting for the closed cut
   /// @param sourceRpoMs the RPO of a source that is a mirror itself, otherwise 0; -1 if unknown
   public record LinkProgress(
       @Nullable String waitingFor,
       List<String> problems,
-      @Nullable List<LinkProblem> typedProblems,
+      List<LinkProblem> typedProblems,
       List<String> skipped,
       Map<String, String> failures,
       long cutDelayMs,
       long sourceRpoMs,
       boolean sourceResponds) {
-    public List<LinkProblem> allProblems() {
-      return typedProblems != null
-          ? typedProblems
-          : problems.stream().map(LinkProblem::parse).toList();
-    }
 
     /// The leaders' RPO includes the delay of the stored cut, except in earlier releases.
     public static long rpoMs(long mirrorRpoMs, long cutDelayMs) {

@@ -10,7 +10,6 @@ import io.millrace.admin.link.LinkReport;
 import io.millrace.admin.link.LinkSpec;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -41,7 +40,8 @@ public final class PeerOperations {
   /// @param stalled the ids of read-only topics that no link is fetching
   /// @param foreign the ids of read-only topics whose link leads to a third cluster
   /// @param claimed the ids of topics that a link has made writable, or is failing over
-  /// @param linked the ids of the topics of all links; null from an earlier release
+  /// @param linked the ids of the topics of all links; null from a cluster without links, or before
+  ///   release 0.6
   /// @param claim null unless the receiver has this link with the caller
   public record PeerInfo(
       int epoch,
@@ -56,8 +56,12 @@ public final class PeerOperations {
     public static final PeerInfo NO_LINKS =
         new PeerInfo(0, false, false, List.of(), List.of(), List.of(), List.of(), null, null);
 
-    public PeerInfo {
-      claimed = Objects.requireNonNullElse(claimed, List.of());
+    public PeerInfo requireSupportedRelease() {
+      if (linked == null) {
+        throw new InvalidRequestException(
+            "The remote cluster runs a release that is too old for this one. Upgrade it to 0.8 or later.");
+      }
+      return this;
     }
   }
 

@@ -92,27 +92,13 @@ public final class ChangeCoordinator {
       return applyOnce(context, entry, id, request);
     }
     Caller caller = context.caller();
-    String path = entry.operation().path();
-    String json = ApiJson.write(request);
-    // Release 0.7 rejects the certificate before it applies anything.
-    return forward(coordinator, caller, path, id, json)
-        .exceptionallyCompose(failure ->
-            ErrorResponses.unwrap(failure) instanceof InvalidRequestException rejected
-                    && String.valueOf(rejected.getMessage())
-                        .startsWith("Unknown parameter 'certificate'")
-                ? forward(coordinator, caller.withCertificate(null), path, id, json)
-                : CompletableFuture.failedFuture(failure));
-  }
-
-  private CompletableFuture<String> forward(
-      int coordinator, Caller caller, String path, String id, String request) {
     return brokers.call(
         coordinator,
         FORWARD,
         new Forwarded(
-            path,
+            entry.operation().path(),
             id,
-            request,
+            ApiJson.write(request),
             caller.principal().toString(),
             caller.address().getHostAddress().split("%", 2)[0],
             caller.listener().value(),

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -116,11 +115,7 @@ public record TrashCalls(NodeView node, boolean masked) {
         .reviewed(plan.review())
         .with(_ -> {
           var restore = plan.request(List.of(), plan.review().requiredConsent());
-          try {
-            apply(visitor, TrashOperations.RESTORE, restore);
-          } catch (InvalidRequestException e) {
-            apply(visitor, TrashOperations.RESTORE, restore.forEarlierRelease(e));
-          }
+          apply(visitor, TrashOperations.RESTORE, restore);
           return new Plan.Done("Restored " + entry.type() + " " + plan.target() + ".", null);
         });
   }

@@ -1,16 +1,12 @@
 package io.millrace.management.lag;
 
 import io.millrace.admin.api.ClusterReport;
-import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.LagReport;
 import io.millrace.admin.group.LagSnapshot;
-import io.millrace.admin.report.BrokerReports;
-import io.millrace.admin.report.CoordinatedGroup;
 import io.millrace.management.lag.LagService.Query;
-import io.millrace.network.request.ErrorResponses;
 import io.millrace.peer.Leaders;
 import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.OperationContext;
@@ -20,7 +16,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -49,12 +44,11 @@ public record LagHandler(OperationDispatcher dispatcher, BrokerFanOut brokers, L
   private CompletableFuture<LagSnapshot> snapshot(
       OperationContext context, LagReport.Request request) {
     var query = new Query(authorized(context, request), List.of(), true);
-    return brokers
-        .collect(broker -> read(context, broker, query))
+    return collect(context, query)
         .thenApply(parts -> {
           if (parts.unavailable().containsValue(BrokerFanOut.UNSUPPORTED)) {
             throw new ResourceNotFoundException(
-                "A broker runs a release before 0.6. Use the operation lag.");
+                "A broker runs Apache Kafka or a release before 0.8. Use the operation lag.");
           }
           return merge(context, parts);
         });
@@ -88,38 +82,13 @@ public record LagHandler(OperationDispatcher dispatcher, BrokerFanOut brokers, L
 
   private CompletableFuture<ClusterReport<LagSnapshot>> collect(
       OperationContext context, Query query) {
-    return brokers.collect(broker ->
-        read(context, broker, query)
-            .exceptionallyCompose(failure ->
-                ErrorResponses.unwrap(failure) instanceof ResourceNotFoundException
-                    ? readEarlierRelease(broker, query)
-                    : CompletableFuture.failedFuture(failure)));
+    return brokers.collect(broker -> read(context, broker, query));
   }
 
   private CompletableFuture<LagSnapshot> read(OperationContext context, int broker, Query query) {
     return brokers.isSelf(broker)
         ? dispatcher.read(context.caller().node(), LagService.OPERATION, query)
         : brokers.call(broker, LagService.OPERATION, query);
-  }
-
-  /// Up to 0.5, brokers report only offsets and the union of the members' assignments.
-  private CompletableFuture<LagSnapshot> readEarlierRelease(int broker, Query query) {
-    Set<String> named = query.topics().isEmpty() ? Set.copyOf(query.groups()) : Set.of();
-    return brokers
-        .call(broker, BrokerReports.GROUPS.local(), new Operation.NoParameters())
-        .thenApply(report ->
-            report.brokers().values().stream()
-                .flatMap(List::stream)
-                .filter(it -> named.isEmpty() || named.contains(it.id()))
-                .map(LagHandler::withOneMember)
-                .toList())
-        .thenCompose(groups -> lookups.snapshot(broker, groups, true, 0));
-  }
-
-  private static GroupSnapshot withOneMember(CoordinatedGroup group) {
-    var members = List.of(new GroupSnapshot.Member("", "", "", group.assigned()));
-    return new GroupSnapshot(
-        group.id(), group.type(), group.state(), "", members, group.committed());
   }
 
   private LagSnapshot merge(OperationContext context, ClusterReport<LagSnapshot> parts) {

@@ -13,12 +13,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
-/// Today's chart accepts the values of each release, and gives them the same effect. That includes
-/// names, selectors, volume claims and the cluster id, which an upgrade must not change.
+/// Today's chart accepts the values of the latest release, and gives them the same effect. That
+/// includes names, selectors, volume claims and the cluster id, which an upgrade must not change.
 @OnlyMillrace
 class ChartValuesTest {
   static final String DEFAULTS = "chart-defaults.yaml";
@@ -28,13 +26,9 @@ class ChartValuesTest {
   private static final Pattern INTERNAL =
       Pattern.compile("/data/(admin|pre-stop|start)=|checksum/|Probe/|/lifecycle/|/command/|=#|=$");
 
-  static Stream<Release> releases() {
-    return Release.having(RENDERED);
-  }
-
-  @ParameterizedTest
-  @MethodSource("releases")
-  void releasedValuesKeepTheirEffect(Release release) throws IOException {
+  @Test
+  void releasedValuesKeepTheirEffect() throws IOException {
+    Release release = Release.latest();
     List<String> missing = new ArrayList<>(Files.readAllLines(release.file(RENDERED)));
     // Without image.tag, a chart selects the image of its own version.
     String version =

@@ -1,7 +1,5 @@
 package io.millrace.acceptance.releases;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.LocalCluster;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -16,36 +14,15 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// Scripts, dashboards and configurations that were written for a kept commit go on working.
+/// Scripts, dashboards and configurations that were written for the latest release keep working.
 @OnlyMillrace
 class CommandLineTest {
   private static final String PROPERTIES = "files/node.properties";
 
   @Test
   void scriptsForTheLatestReleaseWork() throws IOException {
-    goesOnToAnswerWhatItAnswered(Release.latest());
-  }
-
-  /// This is why CI repeats the commands of the latest release only.
-  @ParameterizedTest
-  @MethodSource("io.millrace.acceptance.releases.Release#earlier")
-  void theLatestRecordingIncludesEachEarlierOne(Release release) throws IOException {
-    Release latest = Release.latest();
-    for (String file : List.of(PROPERTIES, "settings.txt", "metrics.txt", "options.txt")) {
-      assertThat(Files.readAllLines(latest.file(file)))
-          .as(file)
-          .containsAll(Files.readAllLines(release.file(file)));
-    }
-    assertThat(Files.readAllLines(latest.file("commands.txt")))
-        .containsSubsequence(Files.readAllLines(release.file("commands.txt")));
-  }
-
-  @ParameterizedTest
-  @MethodSource("io.millrace.acceptance.releases.Release#earlier")
-  void goesOnToAnswerWhatItAnswered(Release release) throws IOException {
+    Release release = Release.latest();
     LocalCluster node = node(release);
     node.start();
     try {

@@ -12,20 +12,16 @@ import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.TestCluster;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.time.Duration;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// Nodes of earlier releases, linked with a node of today's build.
+/// Nodes of earlier releases and of Kafka, linked with a node of today's build.
 @OnlyMillrace
 class PreviousReleaseLinkTest {
-  private static final Release WITHOUT_LINKS = Release.of("8f32e8e5");
-
-  @TempDir private static Path directory;
+  /// Release 0.5.
+  private static final Release TOO_OLD = Release.of("98f1fa0e");
 
   @AutoClose
   private final TestCluster old =
@@ -37,38 +33,48 @@ class PreviousReleaseLinkTest {
   private final NodeProcess mirror = Linking.node().withRemote("old", source.bootstrap());
 
   @Test
-  void aReleaseWithoutLinksCanBeASourceButNotPartOfAMirror() throws IOException {
-    String store = "file:" + directory.resolve("bucket");
-    old.with("tier.store", store).start(software(WITHOUT_LINKS));
-    mirror.with("controller.quorum.voters", "1@" + mirror.controller()).with("tier.store", store);
-    mirror.serve();
+  void aReleaseThatIsTooOldIsNamedAsASourceAndAsABroker() throws IOException {
+    old.start(software(TOO_OLD));
+    mirror.with("controller.quorum.voters", "1@" + mirror.controller()).serve();
+    assertThat(write(source, source.topic("orders", 1))).isZero();
+    assertRefused("create old", "too old");
+
+    try (var _ = startBroker(software(TOO_OLD))) {
+      Await.until(
+          "the error",
+          Duration.ofMinutes(2),
+          mirror::output,
+          it -> it.contains("Nodes [2] run a release before 0.8"));
+    }
+  }
+
+  @Test
+  void aKafkaBrokerCannotBePartOfAMirror() throws IOException {
+    old.start(Software.MILLRACE);
+    mirror.with("controller.quorum.voters", "1@" + mirror.controller()).serve();
     String topic = source.topic("orders", 1);
     assertThat(write(source, topic)).isZero();
-    assertRefused("create old", "same tier.store");
-
-    Linking.execute(mirror, "create old --exclude-settings remote.storage.enable");
+    Linking.execute(mirror, "create old");
     awaitFirstRecord(topic);
-    assertRefused("reverse old", "a release before 0.3");
 
-    try (var _ = startBroker()) {
+    try (var _ = startBroker(Software.KAFKA)) {
       Await.until("the refusal", mirror::output, it -> it.contains("Broker 2 cannot join"));
     }
     Linking.execute(mirror, "promote old");
     assertThat(write(mirror.clients(), topic)).isOne();
 
-    try (var _ = startBroker()) {
+    try (var _ = startBroker(Software.KAFKA)) {
       mirror.awaitOutput("link status old", "nodes [2]");
       assertRefused("create second --remote old", "nodes [2]");
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("io.millrace.acceptance.releases.StoredLinksTest#releases")
-  void aReleaseWithLinksSwitchesInBothDirections(Release release) throws IOException {
+  @Test
+  void theLatestReleaseSwitchesInBothDirections() throws IOException {
     old.node(1)
         .withRemote("new", mirror.bootstrap())
         .with("offsets.topic.replication.factor", 1)
-        .start(software(release));
+        .start(software(Release.latest()));
     mirror.serve();
     String topic = source.topic("orders", 1);
     assertThat(write(source, topic)).isZero();
@@ -107,14 +113,14 @@ class PreviousReleaseLinkTest {
     }
   }
 
-  private NodeProcess startBroker() throws IOException {
+  private NodeProcess startBroker(Software software) {
     return NodeProcess.temporary()
         .with("node.id", 2)
         .with("process.roles", "broker")
         .with("controller.quorum.voters", "1@" + mirror.controller())
         .listeners("PLAINTEXT")
         .startedWith("--cluster-id", get(mirror.clients().admin().describeCluster().clusterId()))
-        .start(software(WITHOUT_LINKS));
+        .start(software);
   }
 
   private static Software software(Release release) throws IOException {

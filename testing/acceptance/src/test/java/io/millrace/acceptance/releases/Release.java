@@ -35,18 +35,9 @@ public record Release(Path files) {
     return of("01ac8a4d0");
   }
 
-  /// All but the latest.
-  static Stream<Release> earlier() {
-    return all().stream().filter(release -> !release.equals(latest()));
-  }
-
   /// The releases whose recording has this file.
   static Stream<Release> having(String file) {
     return all().stream().filter(release -> Files.exists(release.file(file)));
-  }
-
-  boolean supportsRegions() {
-    return Files.exists(file(RegionalQueue.NAME + ".zip"));
   }
 
   /// The contents that a saved cluster served.

@@ -55,7 +55,6 @@ final class Cluster implements AutoCloseable {
       log.retention.check.interval.ms=1000
       log.segment.delete.delay.ms=1000
       log.dir.min.free.bytes=2097152
-      warm.up.enable=false
       """;
 
   /// Also the name of the profile.

@@ -86,8 +86,6 @@ public record EnvelopeRoute(
         case NONE ->
             answer.complete(
                 new Done(Envelopes.unwrap(request, envelope), Envelopes.committedOffset(envelope)));
-        // A controller of release 0.6 or earlier has lost its leadership during the request.
-        case REQUEST_TIMED_OUT -> answer.completeExceptionally(Errors.NOT_CONTROLLER.exception());
         case NOT_CONTROLLER, UNSUPPORTED_VERSION -> answer.completeExceptionally(error.exception());
         default ->
             // Errors between brokers and controllers, such as CLUSTER_AUTHORIZATION_FAILED, are
