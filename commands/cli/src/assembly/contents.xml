@@ -18,6 +18,7 @@
       <outputDirectory>/</outputDirectory>
       <fileMode>0755</fileMode>
     </file>
+    <file><source>${project.basedir}/../../CHANGELOG.md</source><outputDirectory>/</outputDirectory></file>
     <file><source>${project.basedir}/../../LICENSE</source><outputDirectory>/</outputDirectory></file>
     <file><source>${project.basedir}/../../NOTICE</source><outputDirectory>/</outputDirectory></file>
     <file><source>${project.basedir}/../../README.md</source><outputDirectory>/</outputDirectory></file>

@@ -93,7 +93,9 @@ class DocumentationTest {
 
   /// The distribution has the manual without the sources.
   private static boolean isPackaged(Path file) {
-    return file.startsWith(ROOT.resolve("docs")) || file.equals(ROOT.resolve("README.md"));
+    return file.startsWith(ROOT.resolve("docs"))
+        || file.equals(ROOT.resolve("README.md"))
+        || file.equals(ROOT.resolve("CHANGELOG.md"));
   }
 
   private static Set<String> headings(Path page) throws IOException {

@@ -95,7 +95,10 @@ class PackagesTest {
 
     String readme = Files.readString(DISTRIBUTION.resolve("README.md"));
     try (Stream<String> links =
-        Pattern.compile("\\]\\((docs/[^)#]+)").matcher(readme).results().map(it -> it.group(1))) {
+        Pattern.compile("\\]\\(((?:docs/|CHANGELOG)[^)#]+)")
+            .matcher(readme)
+            .results()
+            .map(it -> it.group(1))) {
       assertThat(links.distinct().toList())
           .isNotEmpty()
           .allSatisfy(link -> assertThat(DISTRIBUTION.resolve(link)).exists());
