@@ -12,6 +12,7 @@ import io.millrace.admin.report.ClockStatus;
 import io.millrace.admin.report.ConnectReport;
 import io.millrace.admin.report.ImpairedDisk;
 import io.millrace.admin.report.MetadataStatus;
+import io.millrace.admin.report.NodeVersion;
 import io.millrace.admin.report.SettingWarning;
 import io.millrace.admin.report.UnreadableShard;
 import io.millrace.config.AuditSettings;
@@ -320,6 +321,8 @@ final class ManagementAssembly {
         .register(registry);
     registry.change(
         ReplicaPlan.OPERATION, new ReplicationFactorChange(sender, health.disks(), reviewer));
+    registry.read(
+        NodeVersion.OPERATION, (_, _) -> CompletableFuture.completedFuture(NodeVersion.CURRENT));
     registry.read(
         OpenApi.OPERATION,
         (_, _) -> CompletableFuture.completedFuture(OpenApi.of(registry.operations())));

@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.admin.report.NodeVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -10,11 +11,6 @@ import java.util.stream.Stream;
 /// What `--version` prints.
 public final class Version {
   private Version() {}
-
-  /// Millrace's own version.
-  public static String millrace() {
-    return property("millrace");
-  }
 
   /// The version of Kafka's libraries.
   public static String kafka() {
@@ -45,7 +41,7 @@ public final class Version {
   /// Millrace's version, the Kafka protocol's, the Java runtime's.
   public static List<String> lines() {
     return List.of(
-        "millrace " + millrace() + " (commit " + commit() + ")",
+        "millrace " + NodeVersion.CURRENT.version() + " (commit " + commit() + ")",
         "Kafka protocol " + property("kafka"),
         "Java " + System.getProperty("java.vm.version") + ", " + System.getProperty("java.vendor"));
   }
