@@ -2,7 +2,7 @@ package io.millrace.metadata.json;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-/// Data binding with Jackson's defaults. It loads 400 classes, so a node's start must not use it.
+/// Data binding with Jackson's defaults. Its first use loads 400 classes.
 public final class PlainJson {
 
   /// Shared: for other settings, derive a reader or a writer.

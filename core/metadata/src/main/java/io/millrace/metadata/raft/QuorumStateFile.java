@@ -1,5 +1,8 @@
 package io.millrace.metadata.raft;
 
+import static io.millrace.metadata.json.PlainJson.JSON;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.runtime.Disk;
@@ -84,7 +87,8 @@ public final class QuorumStateFile implements QuorumStateStore {
       return Optional.empty();
     }
     try {
-      ObjectNode state = JsonText.read(disk.read(file));
+      JsonNode state =
+          JSON.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(disk.read(file));
       JsonNode version = state.get(VERSION);
       if (version == null) {
         throw new IOException("no " + VERSION);
@@ -134,7 +138,7 @@ public final class QuorumStateFile implements QuorumStateStore {
       // A voter that begins a pre-vote keeps its epoch, leader and vote.
       if (state != null && !state.equals(written)) {
         written = null;
-        write(JsonText.write(state));
+        write(JSON.writeValueAsBytes(state));
         written = state;
       }
     } catch (IOException e) {

@@ -117,6 +117,8 @@ class QuorumStateFileTest {
         "null",
         "[]",
         "{}",
+        "{\"data_version\":0,\"clusterId\":\"\",\"leaderId\":-1,\"leaderEpoch\":1,\"votedId\":-1,"
+            + "\"appliedOffset\":0,\"currentVoters\":[]}{}",
         "{\"data_version\":1}",
         "{\"data_version\":2,\"leaderId\":-1,\"leaderEpoch\":1,\"votedId\":-1}",
         "{\"data_version\":1,\"leaderId\":-1,\"leaderEpoch\":\"x\",\"votedId\":-1}",
