@@ -1,6 +1,7 @@
 package io.millrace.demo.failover;
 
 import io.millrace.demo.Timeline;
+import io.millrace.toolkit.load.AckGaps;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -74,7 +75,7 @@ final class Shop implements Runnable {
           (_, failure) -> {
             if (failure == null) {
               long nowNanos = System.nanoTime();
-              gaps.onAck(partition, nowNanos);
+              gaps.acknowledge(partition, nowNanos);
               timeline.onAck(sentNanos, nowNanos);
               ledger.acknowledge(customer, number);
             }

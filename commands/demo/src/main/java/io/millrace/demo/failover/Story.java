@@ -4,6 +4,7 @@ import io.millrace.demo.Timeline;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.cluster.LocalCluster;
+import io.millrace.toolkit.load.AckGaps;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -71,7 +72,7 @@ public final class Story {
   Outcome play(Scene scene) throws InterruptedException {
     watch.say("");
     watch.say(scene.title() + ".");
-    gaps.reset();
+    gaps.reset(System.nanoTime());
     int node =
         switch (scene) {
           case LEADER -> kill(watch.latest().getFirst().leader());

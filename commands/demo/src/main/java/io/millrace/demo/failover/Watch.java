@@ -1,6 +1,7 @@
 package io.millrace.demo.failover;
 
 import io.millrace.toolkit.Console;
+import io.millrace.toolkit.load.AckGaps;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.millrace.benchmark.failover;
 
-import io.millrace.benchmark.load.AckGaps;
+import io.millrace.toolkit.load.AckGaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,6 @@ package io.millrace.benchmark.failover;
 
 import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.broker.FaultyDisk;
-import io.millrace.benchmark.load.AckGaps;
 import io.millrace.benchmark.load.Background;
 import io.millrace.benchmark.load.JavaClient;
 import io.millrace.benchmark.load.JavaProducers;
@@ -13,6 +12,7 @@ import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
+import io.millrace.toolkit.load.AckGaps;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

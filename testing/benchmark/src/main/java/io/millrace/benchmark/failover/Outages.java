@@ -1,7 +1,6 @@
 package io.millrace.benchmark.failover;
 
 import io.millrace.benchmark.broker.FaultyDisk;
-import io.millrace.benchmark.load.AckGaps;
 import io.millrace.benchmark.load.Background;
 import io.millrace.benchmark.load.JavaProducers;
 import io.millrace.benchmark.load.Limit;
@@ -17,6 +16,7 @@ import io.millrace.benchmark.row.Figures;
 import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
 import io.millrace.benchmark.wire.ControlConnection;
+import io.millrace.toolkit.load.AckGaps;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

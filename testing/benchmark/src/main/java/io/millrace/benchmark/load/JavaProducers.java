@@ -1,5 +1,6 @@
 package io.millrace.benchmark.load;
 
+import io.millrace.toolkit.load.AckGaps;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.millrace.benchmark.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.benchmark.load.AckGaps;
+import io.millrace.toolkit.load.AckGaps;
 import org.junit.jupiter.api.Test;
 
 class ChronicleTest {
