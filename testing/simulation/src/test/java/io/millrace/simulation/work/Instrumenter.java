@@ -242,6 +242,11 @@ final class Instrumenter implements DeterministicLoader.ClassChange {
 
     @Override
     public void accept(CodeBuilder code, CodeElement element) {
+      if (element instanceof ReturnInstruction
+          && method.methodName().equalsString("waitForDevice")) {
+        // Other tasks have run meanwhile. The rest of this job does not belong to the last of them.
+        call(code.aconst_null(), "beginTask", ClassDesc.of(EventLoop.class.getName()));
+      }
       code.with(element);
       if (leavesMethod(element)) {
         setSite(code, null);
