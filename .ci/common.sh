@@ -97,6 +97,8 @@ install_test_programs() { # install_test_programs PARTS
   need procps ps --version
   need util-linux setsid --version
   need mount mount --version
+  need e2fsprogs mkfs.ext4 -V
+  need xfsprogs xfs_io -V
   need curl curl --version
   need openssl openssl version
   if has_tests "$1" OnAnOlderProcessor; then need qemu-user-static qemu-x86_64-static --version; fi
@@ -128,8 +130,8 @@ counter=$(<.ci/slice)
 verify() { # verify PARTS [OPTION...]
   local release status=0 options=(-Dacceptance=true "-Dtests.parts=$1" -Dacceptance.reruns=1 '-P!lint' "${@:2}")
   if [ "$(id -u)" -ne 0 ]; then
-    say "not root: the tests under podman are left out"
-    options+=(-Dacceptance.excluded=podman)
+    say "not root: the tests under podman and the power cuts are left out"
+    options+=("-Dacceptance.excluded=podman,power")
     incomplete=true
   elif has_tests "$1" "$container_tests"; then
     # The container tests run last and alone. If this fails, they repeat it and report the cause.

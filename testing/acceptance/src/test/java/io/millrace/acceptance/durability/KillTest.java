@@ -17,18 +17,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KillTest {
   private static final int PARTITIONS = 3;
 
-  /// Killing a process leaves the page cache, so both must hold; the second also exercises the
-  /// flush path.
-  @ParameterizedTest
-  @ValueSource(strings = {"default", "flush.messages=1"})
-  void keepsWhatItAcknowledgedOnceAndInOrder(String durability) {
-    boolean flush = !durability.equals("default");
-    Random random = Suite.random("kill at random moments, " + durability);
+  /// Killing a process leaves the page cache, so this must also hold without syncs.
+  @ParameterizedTest(name = "write.caching={0}")
+  @ValueSource(booleans = {false, true})
+  void keepsWhatItAcknowledgedOnceAndInOrder(boolean caching) {
+    Random random = Suite.random("kill at random moments, write.caching=" + caching);
     Broker judged = Broker.judged();
-    if (flush) {
-      judged.with("log.flush.interval.messages", "1");
+    if (caching) {
+      judged.with("write.caching", "true");
     }
-    int kills = flush ? Math.max(1, Suite.kills() / 5) : Suite.kills();
+    int kills = caching ? Math.max(1, Suite.kills() / 5) : Suite.kills();
     try (Broker broker = judged.open()) {
       String topic = broker.clients().topic("killed", PARTITIONS);
       try (CheckedLoad records = new CheckedLoad(broker.clients(), topic, PARTITIONS)) {

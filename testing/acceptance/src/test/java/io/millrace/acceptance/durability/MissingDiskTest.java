@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -24,7 +23,7 @@ class MissingDiskTest {
     try (NodeProcess node =
         NodeProcess.single(2).startedWith("--cluster-id", Uuid.randomUuid().toString())) {
       node.serve();
-      String topic = node.clients().topic("orders", 2, Map.of("flush.messages", "1"));
+      String topic = node.clients().topic("orders", 2);
       produceTenToEachPartition(node, topic);
       Path disk = node.logDirs().getLast();
       Path unmounted = disk.resolveSibling("unmounted");

@@ -35,7 +35,6 @@ class RestoredReplicaTest {
           ROOT.resolve("cluster"),
           "log.dirs=" + ROOT.resolve("data-{id}"),
           "metadata.log.dir=" + ROOT.resolve("metadata-{id}"),
-          "log.flush.interval.messages=1",
           "log.journal.bytes=1048576",
           "log.segment.bytes=1048576",
           "min.insync.replicas=1",

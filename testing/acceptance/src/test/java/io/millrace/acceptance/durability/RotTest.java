@@ -55,9 +55,7 @@ class RotTest {
 
   /// More than one segment, all of it synced.
   private static void write(Clients clients, String topic) {
-    clients.create(
-        new NewTopic(topic, 1, (short) 3)
-            .configs(Map.of("flush.messages", "1", "segment.bytes", "1048576")));
+    clients.create(new NewTopic(topic, 1, (short) 3).configs(Map.of("segment.bytes", "1048576")));
     clients.produce(
         RECORDS, i -> new ProducerRecord<>(topic, "" + i, "v".repeat(1_000)), "acks", "all");
   }

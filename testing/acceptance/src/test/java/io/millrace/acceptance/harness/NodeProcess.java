@@ -280,7 +280,7 @@ public final class NodeProcess implements Endpoint, AutoCloseable {
 
   /// Waits until Millrace logs that it is ready.
   public NodeProcess awaitReady() {
-    await("the node is ready", Await.PATIENCE, () -> running().err().contains("ready on"));
+    await("the node is ready", START_TIMEOUT, () -> running().err().contains("ready on"));
     return this;
   }
 

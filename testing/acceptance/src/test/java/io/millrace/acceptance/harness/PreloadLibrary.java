@@ -4,6 +4,10 @@ import java.nio.file.Path;
 
 /// Compiles libraries for `LD_PRELOAD`.
 public final class PreloadLibrary {
+  /// Makes a directory slow, hanging or full.
+  public static final String FAULTY_DISK =
+      "../benchmark/src/main/resources/io/millrace/benchmark/broker/faulty-disk.c";
+
   private PreloadLibrary() {}
 
   /// Returns the path of the library, in this directory.

@@ -55,6 +55,18 @@ public final class SmallDisk implements AutoCloseable {
     return required("size=1m");
   }
 
+  /// The same without a user namespace, for loop devices. It needs root. Its mounts and unmounts
+  /// reach the namespaces that are created inside it, but not the host.
+  public static SmallDisk privilegedNamespace() {
+    List<String> refusals = new ArrayList<>();
+    SmallDisk mounted = mounted("size=50%", false, refusals);
+    if (mounted == null) {
+      throw new AssertionError("loop devices need root:\n" + refusals);
+    }
+    mounted.inside(Program.ofSystem("mount", "mount", "--make-rshared", "/")).run().expectSuccess();
+    return mounted;
+  }
+
   private static SmallDisk required(String options) {
     List<String> refusals = new ArrayList<>();
     SmallDisk mounted = mounted(options, refusals);
@@ -148,7 +160,10 @@ public final class SmallDisk implements AutoCloseable {
   @Override
   public void close() {
     if (holder != null) {
-      holder.close();
+      // Removing the mount point of a live namespace would leak the loop devices mounted below it.
+      try (holder) {
+        holder.terminate().awaitEnd(Await.PATIENCE);
+      }
     }
     Suite.delete(directory);
   }

@@ -34,7 +34,7 @@ final class SoakLoad implements AutoCloseable {
   private static final String ORDERS = BOUNDED + "orders";
   private static final String STOCK = BOUNDED + "stock";
   private static final String TIERED = BOUNDED + "tiered";
-  private static final String SYNCED = BOUNDED + "synced";
+  private static final String CACHED = BOUNDED + "cached";
   private static final String JOBS = BOUNDED + "jobs";
   private static final String MIRRORED = BOUNDED + "mirrored";
   private static final String PAYLOAD = "x".repeat(1_000);
@@ -75,7 +75,7 @@ final class SoakLoad implements AutoCloseable {
         writers,
         500,
         n -> {
-          Stream.of(WIDE, TIERED, SYNCED, JOBS).forEach(topic -> send(producer, topic, n));
+          Stream.of(WIDE, TIERED, CACHED, JOBS).forEach(topic -> send(producer, topic, n));
           producer.send(new ProducerRecord<>(STOCK, "item-" + n % 100, PAYLOAD));
           send(remote, MIRRORED, n);
         });
@@ -84,7 +84,7 @@ final class SoakLoad implements AutoCloseable {
     every(writers, 60_000, _ -> shop.readAll(TIERED));
     every(writers, 120_000, _ -> cluster.run("health"));
     consume("consumer", WIDE, MIRRORED);
-    consume("classic", ORDERS, TIERED, SYNCED);
+    consume("classic", ORDERS, TIERED, CACHED);
     work();
   }
 
@@ -93,7 +93,7 @@ final class SoakLoad implements AutoCloseable {
     Stream.of(
             "topic create " + ORDERS + EXPIRING,
             "topic create " + JOBS + EXPIRING,
-            "topic create " + SYNCED + EXPIRING + " -c flush.messages=1",
+            "topic create " + CACHED + EXPIRING + " -c write.caching=true",
             "topic create " + STOCK + EXPIRING + " -c cleanup.policy=compact",
             "topic create "
                 + TIERED

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// A thread that repeats a client's rounds, and creates the client again after an error, as a
@@ -27,7 +28,7 @@ final class Application {
     void close();
   }
 
-  private final Site site;
+  private final Consumer<String> log;
   private final String name;
   private final Thread thread;
   private final AtomicLong rounds = new AtomicLong();
@@ -37,8 +38,8 @@ final class Application {
   private volatile boolean stopping;
   private boolean interruptible;
 
-  Application(Site site, String name, Supplier<Client> clients) {
-    this.site = site;
+  Application(Consumer<String> log, String name, Supplier<Client> clients) {
+    this.log = log;
     this.name = name;
     thread = Thread.ofPlatform().name(name).daemon().start(() -> run(clients));
   }
@@ -50,7 +51,7 @@ final class Application {
       } catch (RuntimeException | AssertionError e) {
         if (!stopping) {
           failures.incrementAndGet();
-          site.log("%s restarts after %s", name, e);
+          log.accept(name + " restarts after " + e);
           LockSupport.parkNanos(PAUSE.toNanos());
         }
       }
@@ -95,7 +96,16 @@ final class Application {
   }
 
   void awaitRounds() {
-    Await.until(name + " continues", Wait.PATIENCE, rounds::get, it -> it >= hurriedRounds);
+    awaitTotal(hurriedRounds);
+  }
+
+  /// Waits until it has completed this many more rounds.
+  void awaitRounds(int count) {
+    awaitTotal(rounds.get() + count);
+  }
+
+  private void awaitTotal(long total) {
+    Await.until(name + " continues", Wait.PATIENCE, rounds::get, it -> it >= total);
   }
 
   /// Ends after the current round.

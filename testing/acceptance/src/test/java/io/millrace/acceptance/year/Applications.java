@@ -5,6 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -12,51 +15,63 @@ import org.apache.kafka.clients.consumer.ShareConsumer;
 
 /// The clients that run during an operation: two producers, a group's member, and a queue's worker.
 /// The producers rest during each audit. Each start draws the codecs and the group protocol.
-final class Applications {
+public final class Applications {
   static final String USER = "shop";
 
   /// Written in transactions.
-  static final String ORDERS = "orders";
+  public static final String ORDERS = "orders";
 
   /// Compacted, and written in the same transactions, with tombstones.
-  static final String STOCK = "stock";
+  public static final String STOCK = "stock";
 
   static final String EVENTS = "events";
 
   /// The topic of the share group.
   static final String JOBS = "jobs";
 
-  static final List<String> TOPICS = List.of(ORDERS, STOCK, EVENTS, JOBS);
-  static final List<String> NOT_COMPACTED = List.of(ORDERS, EVENTS, JOBS);
-  static final String QUEUE = "senders";
+  public static final List<String> TOPICS = List.of(ORDERS, STOCK, EVENTS, JOBS);
+  public static final List<String> NOT_COMPACTED = List.of(ORDERS, EVENTS, JOBS);
+  public static final String QUEUE = "senders";
 
-  private final Site site;
+  private final Ledger ledger;
+  private final Supplier<Clients> cluster;
+  private final Function<List<String>, String> pick;
+  private final java.util.function.Consumer<String> log;
   private final List<Application> writers = new ArrayList<>();
   private final List<Application> readers = new ArrayList<>();
 
-  Applications(Site site) {
-    this.site = site;
+  /// @param cluster gives the clients for each start
+  /// @param pick chooses a codec or a group protocol
+  public Applications(
+      Ledger ledger,
+      Supplier<Clients> cluster,
+      Function<List<String>, String> pick,
+      java.util.function.Consumer<String> log) {
+    this.ledger = ledger;
+    this.cluster = cluster;
+    this.pick = pick;
+    this.log = log;
   }
 
   /// Connects them to the primary, or lets the resting ones continue.
-  void start() {
+  public void start() {
     if (!readers.isEmpty()) {
       writers.forEach(it -> it.hurry(0, false));
       return;
     }
-    Clients clients = site.applicationClients();
-    String protocol = site.pick(List.of("classic", "consumer"));
+    Clients clients = cluster.get();
+    String protocol = pick.apply(List.of("classic", "consumer"));
     write("checkout", clients, List.of(ORDERS, STOCK), true);
     write("tracker", clients, List.of(EVENTS, JOBS), false);
-    readers.add(new Application(site, "billing", () -> new Member(clients, protocol)));
-    readers.add(new Application(site, "sender", () -> new Worker(clients)));
+    readers.add(new Application(log, "billing", () -> new Member(clients, protocol)));
+    readers.add(new Application(log, "sender", () -> new Worker(clients)));
   }
 
   private void write(String name, Clients clients, List<String> topics, boolean transactional) {
-    String codec = site.pick(Writer.CODECS);
+    String codec = pick.apply(Writer.CODECS);
     writers.add(
         new Application(
-            site, name, () -> new Writer(clients, site.ledger, topics, codec, transactional)));
+            log, name, () -> new Writer(clients, ledger, topics, codec, transactional)));
   }
 
   /// Waits until each producer has begun and completed two rounds.
@@ -70,14 +85,22 @@ final class Applications {
     advance(readers, 2, false);
   }
 
+  /// Lets all of them work without pauses, and waits until each has completed some rounds. The
+  /// producers pause again after [#start].
+  public void saturate() {
+    var all = Stream.concat(writers.stream(), readers.stream()).toList();
+    all.forEach(it -> it.hurry(Integer.MAX_VALUE, false));
+    all.forEach(it -> it.awaitRounds(3));
+  }
+
   /// As [#awaitWrites], but then keeps the producers idle, and waits until the consumers have
   /// received all records.
-  void rest() {
+  public void rest() {
     advance(writers, 3, true);
     for (String topic : NOT_COMPACTED) {
       Wait.until(
           "all records of " + topic + " are delivered",
-          () -> site.ledger.undelivered(topic).stream().findFirst(),
+          () -> ledger.undelivered(topic).stream().findFirst(),
           Optional::isEmpty);
     }
   }
@@ -105,7 +128,7 @@ final class Applications {
   }
 
   /// Stops them without waiting for the cluster.
-  void abort() {
+  public void abort() {
     writers.forEach(Application::abort);
     readers.forEach(Application::abort);
     finish(writers);
@@ -128,10 +151,10 @@ final class Applications {
     @Override
     public boolean round() {
       var records = consumer.poll(Duration.ofMillis(500));
-      records.forEach(it -> site.ledger.deliver(it.topic(), Ledger.Entry.of(it)));
+      records.forEach(it -> ledger.deliver(it.topic(), Ledger.Entry.of(it)));
       if (!records.isEmpty()) {
         consumer.commitSync(records.nextOffsets());
-        records.forEach(it -> site.ledger.consume(it.topic(), Ledger.Entry.of(it)));
+        records.forEach(it -> ledger.consume(it.topic(), Ledger.Entry.of(it)));
       }
       return !records.isEmpty();
     }
@@ -154,7 +177,7 @@ final class Applications {
     public boolean round() {
       var jobs = consumer.poll(Duration.ofMillis(500));
       for (var job : jobs) {
-        site.ledger.deliver(JOBS, Ledger.Entry.of(job));
+        ledger.deliver(JOBS, Ledger.Entry.of(job));
         consumer.acknowledge(job, AcknowledgeType.ACCEPT);
       }
       consumer
@@ -162,7 +185,7 @@ final class Applications {
           .forEach((partition, error) -> {
             if (error.isEmpty()) {
               jobs.records(partition.topicPartition())
-                  .forEach(it -> site.ledger.consume(JOBS, Ledger.Entry.of(it)));
+                  .forEach(it -> ledger.consume(JOBS, Ledger.Entry.of(it)));
             }
           });
       return !jobs.isEmpty();

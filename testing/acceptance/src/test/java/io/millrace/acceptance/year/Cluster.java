@@ -34,7 +34,7 @@ final class Cluster implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /// The differences from a production cluster: fewer internal partitions, shorter waits, and a
-  /// floor of free space that suits small disks.
+  /// journal and a floor of free space that suit small disks.
   private static final String SETTINGS =
       """
       offsets.topic.num.partitions=2
@@ -54,6 +54,7 @@ final class Cluster implements AutoCloseable {
       log.cleaner.backoff.ms=1000
       log.retention.check.interval.ms=1000
       log.segment.delete.delay.ms=1000
+      log.journal.bytes=1048576
       log.dir.min.free.bytes=2097152
       """;
 

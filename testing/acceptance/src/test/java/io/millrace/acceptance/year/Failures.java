@@ -11,7 +11,7 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 
-/// Lost processes, disks, brokers and zones, and their repair.
+/// Lost processes, power, disks, brokers and zones, and their repair.
 final class Failures {
   private static final String UPLOADS = "uploads";
 
@@ -41,6 +41,25 @@ final class Failures {
     Host host = site.pick(site.primary.hosts);
     host.kill();
     host.start().awaitReady();
+  }
+
+  /// One node, the primary, or both clusters lose power. The previous release does not sync before
+  /// it acknowledges, so with it only one node does.
+  static void cutPower(Site site, Runbook runbook) {
+    List<Host> all = site.hosts().toList();
+    List<Host> one = List.of(site.pick(all));
+    List<Host> hosts =
+        site.primary.isUpgraded() ? site.pick(List.of(one, site.primary.hosts, all)) : one;
+    // Before the undo of a deletion, the applications cannot work.
+    var topics = site.primary.partitions().keySet().stream().map(TopicPartition::topic).toList();
+    if (topics.containsAll(Applications.TOPICS)) {
+      site.applications.saturate();
+    }
+    site.log("the power of %s fails", hosts);
+    Host.cutPower(hosts);
+    site.applications.start();
+    hosts.forEach(Host::start);
+    hosts.forEach(Host::awaitReady);
   }
 
   static void replaceDisk(Site site, Runbook runbook) {

@@ -3,6 +3,7 @@ package io.millrace.acceptance.year;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.acceptance.harness.Machine;
 import io.millrace.acceptance.harness.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,6 +40,7 @@ final class Host {
 
   private final Site site;
   private final Path home;
+  private final @Nullable Machine machine;
   private Program.@Nullable Running process;
   private int logPosition;
 
@@ -52,6 +54,7 @@ final class Host {
     broker = node.path("roles").asText().contains("broker");
     controller = node.path("roles").asText().contains("controller");
     home = site.directory.resolve(address);
+    machine = Shape.loopDisks() ? new Machine(site.mounts, site.mounts.directory()) : null;
     replaceDisks();
   }
 
@@ -87,7 +90,12 @@ final class Host {
   }
 
   void replaceDisk(int index) {
-    site.mounts.mount(disk(index).getParent(), site.shape.diskMebibytes());
+    Path path = disk(index).getParent();
+    if (machine == null) {
+      site.mounts.mount(path, site.shape.diskMebibytes());
+    } else {
+      machine.mount(path, site.shape.fileSystem(), site.shape.diskMebibytes());
+    }
     site.mounts.fromOutside(disk(index)).toFile().mkdir();
   }
 
@@ -98,8 +106,8 @@ final class Host {
   /// A `millrace` command that runs on this host.
   Program command(List<String> words) {
     String options = Objects.requireNonNullElse(System.getenv("MILLRACE_OPTS"), "");
-    return site.mounts
-        .inside(version.command(words.toArray(String[]::new)))
+    Program program = version.command(words.toArray(String[]::new));
+    return (machine == null ? site.mounts.inside(program) : machine.inside(program))
         .with("MILLRACE_OPTS", options + JVM_OPTIONS)
         .with("XDG_DATA_HOME", home.resolve("state").toString())
         .within(Wait.PATIENCE);
@@ -161,6 +169,12 @@ final class Host {
     end("KILL");
   }
 
+  /// Needs [Shape#loopDisks]. The nodes stay down.
+  static void cutPower(List<Host> hosts) {
+    Machine.cutPower(
+        hosts.stream().map(it -> it.machine).toList(), () -> hosts.forEach(Host::kill));
+  }
+
   private void end(String signal) {
     try (Program.Running ending = process) {
       if (isRunning()) {
@@ -174,6 +188,11 @@ final class Host {
 
   private void signal(String name) {
     site.log("%s gets SIG%s", this, name);
+    if (name.equals("KILL")) {
+      // A node whose disks have lost power may exit by itself at any moment.
+      process.handle().destroyForcibly();
+      return;
+    }
     String pid = Long.toString(process.handle().pid());
     Program.ofSystem("kill", "procps", "-" + name, pid).run().expectSuccess();
   }

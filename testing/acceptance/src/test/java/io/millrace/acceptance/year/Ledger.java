@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each record has a unique id in a header. A record is *required* once it is acknowledged or has
 /// been read, and until an operation [releases][#release] it.
-final class Ledger {
+public final class Ledger {
   private static final String ID = "id";
 
   /// A record at its position, with a hash of its value.
-  record Entry(long id, int partition, long offset, String key, int valueHash) {
-    static Entry of(ConsumerRecord<String, String> record) {
+  public record Entry(long id, int partition, long offset, String key, int valueHash) {
+    public static Entry of(ConsumerRecord<String, String> record) {
       return new Entry(
           Long.parseLong(Utils.utf8(record.headers().lastHeader(ID).value())),
           record.partition(),
@@ -121,7 +121,7 @@ final class Ledger {
     required.computeIfAbsent(topic, _ -> new TreeMap<>()).put(entry.id(), entry);
   }
 
-  synchronized List<Entry> required(String topic) {
+  public synchronized List<Entry> required(String topic) {
     return List.copyOf(required.getOrDefault(topic, Map.of()).values());
   }
 
@@ -166,7 +166,7 @@ final class Ledger {
   /// A missing record is reported once.
   ///
   /// @param compacted whether a later record of the same key excuses a missing one
-  synchronized void compare(String topic, List<Entry> read, boolean compacted) {
+  public synchronized void compare(String topic, List<Entry> read, boolean compacted) {
     Map<Long, Entry> found = new HashMap<>();
     List<Entry> duplicates = new ArrayList<>();
     for (Entry entry : read) {
@@ -202,7 +202,7 @@ final class Ledger {
   }
 
   /// The violations since the last call.
-  synchronized List<String> takeViolations() {
+  public synchronized List<String> takeViolations() {
     List<String> taken = List.copyOf(violations);
     violations.clear();
     return taken;

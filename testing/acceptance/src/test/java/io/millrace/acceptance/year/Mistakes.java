@@ -34,7 +34,7 @@ final class Mistakes {
     // Share groups repeat jobs that were finished out of order, and the offsets of a group with
     // members stay in the trash.
     site.ledger.forgetConsumed(topics);
-    maybeDelayUndo(site, List.of(Operation.CRASH));
+    maybeDelayUndo(site, List.of(Operation.CRASH, Operation.POWER_CUT));
     for (String topic : topics) {
       restoreDeleted(site, runbook, topic);
     }
@@ -142,7 +142,7 @@ final class Mistakes {
         site.pick(List.of("group delete %s", "group reset-offsets %s --to-earliest"))
             .formatted(Audit.IDLE_GROUP);
     withConsent(site, "loses-offsets", mistake);
-    maybeDelayUndo(site, List.of(Operation.CRASH, Operation.NEW_BROKER));
+    maybeDelayUndo(site, List.of(Operation.CRASH, Operation.POWER_CUT, Operation.NEW_BROKER));
     runbook.with("billing", Audit.IDLE_GROUP);
     if (runbook.maybeInterrupt("trash restore billing") != Victim.NONE) {
       // The repetition is refused if the first attempt was completed. The audit checks the offsets.
@@ -178,8 +178,9 @@ final class Mistakes {
     maybeDelayUndo(
         site,
         tiered
-            ? List.of(Operation.CRASH)
-            : List.of(Operation.CRASH, Operation.DEAD_DISK, Operation.NEW_BROKER));
+            ? List.of(Operation.CRASH, Operation.POWER_CUT)
+            : List.of(
+                Operation.CRASH, Operation.POWER_CUT, Operation.DEAD_DISK, Operation.NEW_BROKER));
     // Local retention may have removed the records after its entry, so that the copy ends early.
     site.ledger.required(topic).stream()
         .filter(tiered ? isRemoved(site, topic) : _ -> true)

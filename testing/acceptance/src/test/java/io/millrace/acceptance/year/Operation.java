@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 enum Operation {
   RESTART(Failures::restart, _ -> true, Upgrades.ROLLING),
   CRASH(Failures::crash, _ -> true, "operate/troubleshooting.md#After a crash"),
+  POWER_CUT(Failures::cutPower, _ -> Shape.loopDisks(), "operate/troubleshooting.md#After a crash"),
   DELETION(Mistakes::deleteTopics, _ -> true, "operate/recovery.md#A topic was deleted"),
   TRIM(Mistakes::trim, _ -> true, "operate/recovery.md#A retention setting was mistyped"),
   RETENTION(
@@ -111,7 +112,7 @@ enum Operation {
     return switch (this) {
       case DRILL, FAILOVER, ROLLBACK -> 3;
       case FULL_DISK, DEAD_ZONE, LOST_CLUSTER, NEW_PASSWORD, LEAKED_KEY -> 2;
-      case DELETION, DEAD_BROKER, UNCLEAN_ELECTION -> 2;
+      case POWER_CUT, DELETION, DEAD_BROKER, UNCLEAN_ELECTION -> 2;
       default -> 1;
     };
   }

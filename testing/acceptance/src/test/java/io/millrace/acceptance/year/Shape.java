@@ -1,5 +1,6 @@
 package io.millrace.acceptance.year;
 
+import io.millrace.acceptance.harness.LoopDisk.FileSystem;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.utils.Utils;
@@ -12,6 +13,7 @@ import org.apache.kafka.common.utils.Utils;
 /// @param passwords whether the applications use a password instead of a certificate
 /// @param linked whether a second cluster mirrors the first
 /// @param previousRelease whether the latest release writes and starts the cluster
+/// @param xfs whether [loop disks][#loopDisks] have XFS instead of ext4, unless they are too small
 record Shape(
     int brokers,
     int dedicatedControllers,
@@ -21,7 +23,8 @@ record Shape(
     boolean passwords,
     boolean tiered,
     boolean linked,
-    boolean previousRelease) {
+    boolean previousRelease,
+    boolean xfs) {
 
   /// @param overrides such as `brokers=4,tiered=true`; the other components stay as drawn
   static Shape draw(RandomGenerator random, String overrides) {
@@ -40,7 +43,8 @@ record Shape(
             draw.oneIn("passwords", 2),
             draw.oneIn("tiered", 2),
             draw.oneIn("linked", 3),
-            draw.oneIn("previousRelease", 5));
+            draw.oneIn("previousRelease", 5),
+            draw.oneIn("xfs", 2));
     if (!given.isEmpty()) {
       throw new IllegalArgumentException(given.keySet() + " is not in " + shape);
     }
@@ -50,6 +54,16 @@ record Shape(
   /// The zone of the broker or dedicated controller with this index; empty without zones.
   String zone(int index) {
     return zones ? "zone-" + "abc".charAt(index % 3) : "";
+  }
+
+  /// Whether the disks are real file systems, whose power can be cut. Without root, each is a
+  /// tmpfs.
+  static boolean loopDisks() {
+    return System.getProperty("user.name").equals("root");
+  }
+
+  FileSystem fileSystem() {
+    return xfs && !smallDisks ? FileSystem.XFS : FileSystem.EXT4;
   }
 
   int diskMebibytes() {

@@ -23,14 +23,15 @@ import org.jspecify.annotations.Nullable;
 final class Site implements AutoCloseable {
   final Shape shape;
   final Path directory;
-  final SmallDisk mounts = SmallDisk.namespace();
+  final SmallDisk mounts;
 
   /// Every host uses this port and the next four.
   final int port = FreePorts.chooseRange(5);
 
   final Commands commands;
   final Ledger ledger = new Ledger();
-  final Applications applications = new Applications(this);
+  final Applications applications =
+      new Applications(ledger, this::applicationClients, this::pick, it -> log("%s", it));
 
   /// The cluster that the applications use.
   Cluster primary;
@@ -70,6 +71,7 @@ final class Site implements AutoCloseable {
     this.shape = shape;
     this.directory = directory;
     this.random = random;
+    mounts = Shape.loopDisks() ? SmallDisk.privilegedNamespace() : SmallDisk.namespace();
     commands = new Commands(Map.of("XDG_CONFIG_HOME", directory.toString()));
     primary = newCluster("prod");
   }

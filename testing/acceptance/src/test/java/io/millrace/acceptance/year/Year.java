@@ -71,7 +71,7 @@ final class Year {
     boolean healthy = attempt(site, () -> Audit.checkApplications(site));
     for (int i = 0; i < length && healthy; i++) {
       site.random = random.split();
-      Operation operation = i < first.size() ? first.get(i) : Operation.draw(site);
+      Operation operation = i < first.size() ? first.get(i) : draw(site, i == length - 1);
       operations.add(operation);
       site.log("=== %s. %s", operations.size(), operation);
       boolean done =
@@ -93,6 +93,12 @@ final class Year {
     if (healthy && site.shape.tiered() && !site.mayHaveOrphanedObjects) {
       attempt(site, () -> Audit.checkStoreFreed(site));
     }
+  }
+
+  /// Each year has a power cut, if the disks allow it.
+  private Operation draw(Site site, boolean last) {
+    Operation cut = Operation.POWER_CUT;
+    return last && cut.isPossible(site) && !operations.contains(cut) ? cut : Operation.draw(site);
   }
 
   /// @return whether the run can continue
