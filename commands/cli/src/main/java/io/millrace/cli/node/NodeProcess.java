@@ -1,5 +1,6 @@
 package io.millrace.cli.node;
 
+import io.millrace.admin.report.NodeVersion;
 import io.millrace.cli.command.Logging;
 import io.millrace.cli.command.Version;
 import io.millrace.cli.logging.ProcessLoggers;
@@ -79,7 +80,7 @@ final class NodeProcess {
       return null;
     }
     try {
-      return WebConsole.open(view, Version::millrace, token);
+      return WebConsole.open(view, () -> NodeVersion.CURRENT.version(), token);
     } catch (IOException e) {
       node.close();
       throw new CommandFailure(
