@@ -21,10 +21,10 @@ public final class Json {
   private Json() {}
 
   /// An object of these names and values, in this order.
-  public static Map<String, Object> object(Object... namesAndValues) {
+  public static Map<String, Object> object(@Nullable Object... namesAndValues) {
     Map<String, Object> object = new LinkedHashMap<>();
     for (int i = 0; i < namesAndValues.length; i += 2) {
-      object.put(namesAndValues[i].toString(), namesAndValues[i + 1]);
+      object.put(String.valueOf(namesAndValues[i]), namesAndValues[i + 1]);
     }
     return object;
   }

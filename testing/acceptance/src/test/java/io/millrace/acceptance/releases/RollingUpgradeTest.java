@@ -3,12 +3,12 @@ package io.millrace.acceptance.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.rolling.Pipeline;
 import io.millrace.acceptance.rolling.RollingUpgrade;
-import io.millrace.admin.report.NodeVersion;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ class RollingUpgradeTest {
       load.roll(List.of(2), Software.MILLRACE);
       Await.untilAsserted(
           "region settings are accepted", () -> RollingUpgrade.validateMinInSyncRacks(cluster));
-      String current = NodeVersion.CURRENT.version();
+      String current = Millrace.command("--version").run().expectSuccess().out().split(" ", -1)[1];
       assertThat(cluster.succeed("broker list").lines())
           .map(line -> line.replaceFirst(".*  version ", ""))
           .containsExactly(current, current, "before 0.9, or Kafka");
