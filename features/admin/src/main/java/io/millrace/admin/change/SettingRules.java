@@ -112,7 +112,7 @@ public final class SettingRules {
       details.add("A record can be acknowledged with copies in fewer regions.");
     }
     if (SyncRules.weakens(settings)) {
-      details.add("A power failure can lose more acknowledged records.");
+      details.add("A power failure can lose acknowledged records that are not synced yet.");
     }
     if ((settings.lowers(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG)
             || settings.lowers(TopicConfig.DELETE_RETENTION_MS_CONFIG))
