@@ -46,6 +46,7 @@ import io.millrace.management.credential.LocalCredentials;
 import io.millrace.management.credential.NodeFanOut;
 import io.millrace.management.credential.RevokeHandler;
 import io.millrace.management.hot.HotPartitions;
+import io.millrace.management.hot.HotTopicsAlias;
 import io.millrace.management.lag.GroupFigures;
 import io.millrace.management.lag.GroupReports;
 import io.millrace.management.lag.LagHandler;
@@ -82,6 +83,7 @@ import io.millrace.spi.management.OperationRegistry;
 import io.millrace.spi.management.ReadAdapter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -223,7 +225,7 @@ final class ManagementAssembly {
 
   ApiTable aroundController(ApiTable table) {
     return table.intercept(
-        Interceptor.MANAGEMENT_READ, regular -> new ReadAdapter(regular, internal));
+        Interceptor.MANAGEMENT_READ, regular -> new ReadAdapter(regular, internal, Map.of()));
   }
 
   /// A dedicated controller serves no operation to clients, but its console reads the reports.
@@ -342,7 +344,13 @@ final class ManagementAssembly {
             Interceptor.DEAD_LETTER_SOURCE,
             regular ->
                 new DeadLetterSourceCheck(regular, access.authorization(), coordinators, image))
-        .intercept(Interceptor.MANAGEMENT_READ, regular -> new ReadAdapter(regular, dispatcher))
+        .intercept(
+            Interceptor.MANAGEMENT_READ,
+            regular ->
+                new ReadAdapter(
+                    regular,
+                    dispatcher,
+                    Map.of(HotTopicsAlias.RESOURCE, new HotTopicsAlias(dispatcher))))
         .intercept(
             Interceptor.MANAGEMENT_CHANGE, regular -> new ChangeAdapter(regular, dispatcher));
   }

@@ -72,7 +72,7 @@ public final class KafkaTransport {
     return entries;
   }
 
-  private static DescribeConfigsResourceResult entry(String name, String value) {
+  public static DescribeConfigsResourceResult entry(String name, String value) {
     return new DescribeConfigsResourceResult()
         .setName(name)
         .setValue(value)

@@ -35,12 +35,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves reads and plans through DescribeConfigs, as [KafkaTransport] specifies. Other resources
 /// go to the regular handler.
-public record ReadAdapter(ApiHandler<ApiMessage> configs, OperationDispatcher dispatcher)
+///
+/// @param aliases by resource name, outside [Operation#PREFIX]
+public record ReadAdapter(
+    ApiHandler<ApiMessage> configs, OperationDispatcher dispatcher, Map<String, Read> aliases)
     implements ApiHandler<ApiMessage> {
 
   /// A call whose response is encoded as configuration entries.
   @FunctionalInterface
-  private interface Read {
+  public interface Read {
     CompletionStage<List<DescribeConfigsResourceResult>> start(Caller caller);
   }
 
@@ -74,10 +77,11 @@ public record ReadAdapter(ApiHandler<ApiMessage> configs, OperationDispatcher di
 
   private @Nullable Read resolve(DescribeConfigsResource resource) {
     String name = resource.resourceName();
-    if (resource.resourceType() != ConfigResource.Type.TOPIC.id()
-        || name == null
-        || !name.startsWith(Operation.PREFIX)) {
+    if (resource.resourceType() != ConfigResource.Type.TOPIC.id() || name == null) {
       return null;
+    }
+    if (!name.startsWith(Operation.PREFIX)) {
+      return aliases.get(name);
     }
     return caller -> {
       String[] target = name.split("\\?", 2);

@@ -27,6 +27,10 @@ class TopicTrafficTest {
     TopicTraffic topic = new TopicTraffic("flights", 3, List.of(partition(0, 100_000), full));
     assertThat(ApiJson.readResponse(TrafficOperations.TOPIC_LOCAL, ApiJson.write(topic)))
         .isEqualTo(topic);
+    assertThat(HotTopicsAlias.figures(List.of(topic)))
+        .containsEntry("flights/partitions", 3L)
+        .containsEntry("flights/1/in", 900_000L)
+        .containsEntry("flights/1/key/a%2Fb", 400L);
   }
 
   @Test

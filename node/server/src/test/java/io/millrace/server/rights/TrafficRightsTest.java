@@ -68,6 +68,8 @@ class TrafficRightsTest {
                   Errors.CLUSTER_AUTHORIZATION_FAILED,
                   HOT_LOCAL,
                   Errors.CLUSTER_AUTHORIZATION_FAILED,
+                  "/traffic",
+                  Errors.NONE,
                   "open/other",
                   Errors.INVALID_TOPIC_EXCEPTION));
       assertThat(errors(client, "anybody"))
@@ -88,6 +90,7 @@ class TrafficRightsTest {
             HOT,
             TOPIC_LOCAL,
             HOT_LOCAL,
+            "/traffic",
             "open/other")) {
       request
           .resources()
