@@ -32,7 +32,7 @@ class SyncLatencyTest {
     assertThat(warningsAfterWrites())
         .hasSize(warnings)
         .allMatch(it -> it.text().matches(".* on broker 1 takes \\d\\d ms per sync.*"))
-        .allMatch(it -> it.remedy().endsWith("write.caching=true"));
+        .allMatch(it -> it.remedy().contains("write.caching=true"));
   }
 
   @Test

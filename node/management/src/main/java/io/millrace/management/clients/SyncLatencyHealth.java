@@ -78,6 +78,6 @@ final class SyncLatencyHealth {
         "Use a faster disk. If a topic may lose its last seconds in a power failure of all replicas,"
             + " run: millrace config set topic NAME "
             + LogConfig.WRITE_CACHING
-            + "=true");
+            + "=true --accept weakens-guarantee");
   }
 }
