@@ -1,12 +1,16 @@
 package io.millrace.peer;
 
 import java.net.ConnectException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Why a request to another node has no answer, or a connection ended.
 ///
 /// @param reason for logs
 public record PeerFailure(Kind kind, String reason) {
+
+  private static final Pattern CLASS_OR_CALL =
+      Pattern.compile("io\\.netty\\.[\\w.$]+: |\\w+\\(\\.\\.\\) failed[^:]*: ");
 
   /// What kind of failure it was.
   public enum Kind {
@@ -26,7 +30,9 @@ public record PeerFailure(Kind kind, String reason) {
 
   /// What [io.millrace.runtime.Network#connect] has failed by.
   public static PeerFailure whileConnecting(@Nullable Throwable cause) {
-    String reason = cause == null ? "closed" : String.valueOf(cause);
+    // Users read this, and Netty's class names and system calls mean nothing to them.
+    String reason =
+        cause == null ? "closed" : CLASS_OR_CALL.matcher(String.valueOf(cause)).replaceAll("");
     return new PeerFailure(
         cause instanceof ConnectException ? Kind.REFUSED : Kind.UNREACHABLE, reason);
   }

@@ -216,7 +216,7 @@ public final class WebConsole implements AutoCloseable {
           cluster.prefetch();
           session.handle(call);
         });
-    GroupWatch watch = new GroupWatch(node, clients, reports);
+    GroupWatch watch = new GroupWatch(node, clients, reports, cluster);
     GroupCalls groups = new GroupCalls(watch);
     groups.addTo(routes);
     routes
@@ -230,8 +230,10 @@ public final class WebConsole implements AutoCloseable {
     Planners.addTo(routes, node, clients, watch);
     ChangeLog changes = new ChangeLog(node, clients, reports);
     routes.get("changes", changes::answer);
-    ClusterCalls.addTo(routes, node, clients, reports, cluster, groups, changes::today);
-    new RecordCalls(clients, records, guard).addTo(routes);
+    var recordCalls = new RecordCalls(clients, records, guard);
+    recordCalls.addTo(routes);
+    ClusterCalls.addTo(
+        routes, node, clients, reports, cluster, groups, recordCalls, changes::today);
     return routes;
   }
 

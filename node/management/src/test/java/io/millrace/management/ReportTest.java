@@ -130,4 +130,27 @@ class ReportTest {
     Files.writeString(file, change + "\n");
     assertThat(reports.read(second.position()).changes()).containsExactly(change);
   }
+
+  @Test
+  void neitherSignInsNorRotationHideAChange(@TempDir Path directory) throws IOException {
+    String change = "{\"event\":\"change\",\"n\":%s}";
+    String signIns = "{\"event\":\"sign-in\"}\n".repeat(150_000);
+    Path file = directory.resolve("audit.log");
+    var reports = new AuditReports(world, 1, file.toString());
+    Files.writeString(file, change.formatted(1) + "\n" + signIns);
+    AuditTail first = reports.read(0);
+    assertThat(first.changes()).containsExactly(change.formatted(1));
+
+    Files.writeString(file, change.formatted(2) + "\n", StandardOpenOption.APPEND);
+    Files.move(file, directory.resolve("audit.log.1"));
+    Files.writeString(file, change.formatted(3) + "\n" + signIns + signIns);
+    AuditTail second = reports.read(first.position());
+    assertThat(second.changes()).containsExactly(change.formatted(2), change.formatted(3));
+    assertThat(reports.read(second.position()).changes()).isEmpty();
+    assertThat(new AuditReports(world, 1, file.toString()).read(0).changes()).hasSize(3);
+    assertThat(second.truncated()).isFalse();
+
+    Files.writeString(file, (change.formatted(4) + "\n").repeat(50_000), StandardOpenOption.APPEND);
+    assertThat(reports.read(second.position()).truncated()).isTrue();
+  }
 }

@@ -81,8 +81,7 @@ public final class QuantityOptions {
     if (type == double.class || type == Double.class) {
       return value.doubleValue();
     }
-    // In many locales 1.000 means a thousand.
-    if (value.stripTrailingZeros().scale() > 0 || text.endsWith(".000")) {
+    if (unit.parseWhole(text) == null) {
       throw new TypeConversionException("'" + text + "' is not a whole " + number);
     }
     try {

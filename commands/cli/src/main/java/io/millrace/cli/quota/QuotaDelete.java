@@ -44,9 +44,11 @@ final class QuotaDelete extends AdminCommand {
 
   @Override
   protected int run(Admin admin) {
-    QuotaWords parsed = QuotaWords.parse(words);
+    var all =
+        Failures.await("quotas", admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
+    QuotaWords parsed = QuotaWords.parse(words).among(all.keySet());
     ClientQuotaEntity entity = parsed.named();
-    Map<String, Double> present = new TreeMap<>(present(admin, entity));
+    Map<String, Double> present = new TreeMap<>(all.getOrDefault(entity, Map.of()));
     if (!parsed.keys().isEmpty()) {
       present.keySet().retainAll(parsed.keys());
     }
@@ -63,10 +65,5 @@ final class QuotaDelete extends AdminCommand {
     QuotaText.print(
         console, json.wanted(), entity, present, change.acts() ? "deleted" : "would be deleted");
     return ExitCode.OK;
-  }
-
-  private static Map<String, Double> present(Admin admin, ClientQuotaEntity entity) {
-    return Failures.await("quotas", admin.describeClientQuotas(ClientQuotaFilter.all()).entities())
-        .getOrDefault(entity, Map.of());
   }
 }

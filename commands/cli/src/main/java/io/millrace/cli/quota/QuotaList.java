@@ -32,15 +32,14 @@ final class QuotaList extends AdminCommand {
 
   @Override
   protected void check() {
-    filter();
+    QuotaWords.parse(words).requireNothingElse();
   }
 
-  private ClientQuotaFilter filter() {
-    QuotaWords who = QuotaWords.parse(words);
-    who.requireNothingElse();
+  private static Map<ClientQuotaEntity, Map<String, Double>> describe(Admin admin, QuotaWords who) {
     List<ClientQuotaFilterComponent> parts = new ArrayList<>();
     who.entity().forEach((type, name) -> parts.add(part(type, name)));
-    return ClientQuotaFilter.contains(parts);
+    return Failures.await(
+        "quotas", admin.describeClientQuotas(ClientQuotaFilter.contains(parts)).entities());
   }
 
   private static ClientQuotaFilterComponent part(String type, @Nullable String name) {
@@ -51,8 +50,11 @@ final class QuotaList extends AdminCommand {
 
   @Override
   protected int run(Admin admin) {
-    Map<ClientQuotaEntity, Map<String, Double>> found =
-        Failures.await("quotas", admin.describeClientQuotas(filter()).entities());
+    QuotaWords who = QuotaWords.parse(words);
+    var found = describe(admin, who);
+    if (found.isEmpty()) {
+      found = describe(admin, who.normalized());
+    }
     found.entrySet().stream()
         .sorted(Comparator.comparing(entry -> QuotaWords.who(entry.getKey().entries())))
         .forEach(

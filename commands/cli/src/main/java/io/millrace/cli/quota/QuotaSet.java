@@ -38,14 +38,14 @@ final class QuotaSet extends AdminCommand {
 
   @Override
   protected void check() {
-    QuotaWords parsed = QuotaWords.parse(words);
+    QuotaWords parsed = QuotaWords.parse(words).normalized();
     parsed.named();
     parsed.quotas();
   }
 
   @Override
   protected int run(Admin admin) {
-    QuotaWords parsed = QuotaWords.parse(words);
+    QuotaWords parsed = QuotaWords.parse(words).normalized();
     ClientQuotaEntity entity = parsed.named();
     Map<String, Double> quotas = parsed.quotas();
     List<Op> changes =

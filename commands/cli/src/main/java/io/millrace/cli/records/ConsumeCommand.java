@@ -56,6 +56,7 @@ import picocli.CommandLine.Parameters;
       "  millrace consume orders -o @2026-12-21T10:00 --until 11:00",
       "  millrace consume orders -o -1h --key 4711                one key, of the last hour",
       "  millrace consume orders --from-beginning -e --grep '(?i)refund'",
+      "  millrace consume orders --from-beginning -e --query 'country=DE and amount>100'",
       "  millrace consume orders -f '%%T{iso} %%p %%o %%k %%v\\n'     time, partition, offset, key, value",
       "  millrace consume orders --from-beginning -e --json       a dump for `produce -i dump`"
     })
@@ -263,9 +264,9 @@ public final class ConsumeCommand implements Callable<Integer> {
   }
 
   private void requireShareOptions() {
-    if (group != null || groupProtocol != null || selection.key != null || selection.grep != null) {
+    if (group != null || groupProtocol != null || selection.filters()) {
       throw CommandFailure.usage(
-          "--share-group excludes --group, --group-protocol, --key and --grep", "");
+          "--share-group excludes --group, --group-protocol, --key, --grep and --query", "");
     }
     if (extent.isChosen() || extent.fromBeginning || !isolationLevel.equals("read_uncommitted")) {
       throw CommandFailure.usage(

@@ -1,5 +1,6 @@
 package io.millrace.cli.records;
 
+import io.millrace.admin.text.Unit;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.input.TimeText;
 import java.time.Instant;
@@ -100,7 +101,9 @@ record OffsetRange(@Nullable Mark from, @Nullable Mark until) {
   }
 
   private static @Nullable Mark mark(String text) {
-    return switch (text.toLowerCase(Locale.ROOT)) {
+    String plain =
+        text.contains(",") && Unit.COUNT.parseWhole(text) != null ? text.replace(",", "") : text;
+    return switch (plain.toLowerCase(Locale.ROOT)) {
       case "beginning", "start", "earliest", "oldest" -> new Mark.AfterBeginning(0);
       case "end", "latest", "newest" -> new Mark.BeforeEnd(0);
       case String other when other.matches("\\+\\d{1,18}") ->

@@ -1,5 +1,10 @@
 package io.millrace.cli.records;
 
+import io.millrace.admin.client.CallFailure;
+import io.millrace.admin.records.read.StoredRecord;
+import io.millrace.admin.records.search.Query;
+import io.millrace.admin.records.search.QueryParser;
+import io.millrace.admin.records.view.TopicView;
 import io.millrace.toolkit.CommandFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -20,6 +25,14 @@ final class Selection {
       description = "Only records whose value matches this regular expression; (?i) ignores case.")
   @Nullable String grep;
 
+  @Option(
+      names = "--query",
+      paramLabel = "TEXT",
+      description =
+          "Only records that match this search of the console, e.g. 'origin=DFW and delay>60'.")
+  @Nullable String search;
+
+  private @Nullable Query query;
   private byte @Nullable [] keyBytes;
   private @Nullable Pattern pattern;
 
@@ -27,6 +40,12 @@ final class Selection {
   void resolve() {
     keyBytes = key == null ? null : key.getBytes(StandardCharsets.UTF_8);
     pattern = compile("--grep", grep);
+    try {
+      query = search == null ? null : QueryParser.parse(search);
+    } catch (CallFailure e) {
+      throw CommandFailure.usage(
+          "--query is not valid: " + e.getMessage(), "for example: 'key:4711 and amount>100'");
+    }
   }
 
   /// Null if the option is not given.
@@ -40,8 +59,15 @@ final class Selection {
     }
   }
 
+  boolean filters() {
+    return key != null || grep != null || search != null;
+  }
+
   boolean includes(ConsumerRecord<byte[], byte[]> record) {
     if (keyBytes != null && !Arrays.equals(keyBytes, record.key())) {
+      return false;
+    }
+    if (query != null && !query.selects(StoredRecord.of(record), TopicView.plain(record.topic()))) {
       return false;
     }
     byte[] value = record.value();

@@ -29,8 +29,9 @@ final class HotText {
     for (PartitionTraffic partition : hot) {
       lines.add(traffic.topic() + ": " + report.sentence(partition));
     }
-    if (!hot.isEmpty()) {
-      lines.addAll(keyLines(report));
+    List<String> keys = keyLines(report);
+    if (!hot.isEmpty() || !keys.isEmpty()) {
+      lines.addAll(keys);
       lines.add("  " + report.accuracy());
     }
     for (Cure cure : report.cures()) {

@@ -4,6 +4,7 @@ import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
 import io.millrace.admin.records.read.ReadPace;
 import io.millrace.admin.records.read.TopicReader;
+import io.millrace.admin.records.search.Places;
 import io.millrace.admin.records.sendback.DeadLetters;
 import io.millrace.admin.records.sendback.RoutePolicy;
 import io.millrace.admin.records.sendback.SendBack;
@@ -15,7 +16,9 @@ import io.millrace.toolkit.Console;
 import io.millrace.toolkit.Deadline;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.Json;
+import io.millrace.toolkit.input.TimeText;
 import java.io.IOException;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -47,6 +50,17 @@ public final class TopicSendBack extends AdminCommand {
   String query = "";
 
   @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description = "Only records from this time on, e.g. -1h or 2026-12-21T10:00.")
+  @Nullable String since;
+
+  @Option(names = "--until", paramLabel = "TIME", description = "Only records before this time.")
+  @Nullable String until;
+
+  private Places.Bounds bounds = Places.Bounds.between(null, null);
+
+  @Option(
       names = "--allow",
       split = ",",
       paramLabel = "TOPIC",
@@ -66,13 +80,18 @@ public final class TopicSendBack extends AdminCommand {
     if (from.equals(to)) {
       throw CommandFailure.usage("--to names the same topic", "name another one");
     }
+    bounds = Places.Bounds.between(timeMs("--since", since), timeMs("--until", until));
+  }
+
+  private static @Nullable Long timeMs(String option, @Nullable String text) {
+    return text == null ? null : TimeText.require(option, text, ZonedDateTime.now()).toEpochMilli();
   }
 
   @Override
   protected int run(Admin admin) {
     ClusterClients clients = new CommandClients(admin, client.connect());
     try {
-      DeadLetters letters = DeadLetters.of(TopicView.plain(from), to, query);
+      DeadLetters letters = DeadLetters.of(TopicView.plain(from), to, query, bounds);
       try (TopicReader reader = TopicReader.open(clients, ReadPace.UNLIMITED, from)) {
         Survey survey =
             Survey.of(

@@ -49,6 +49,19 @@ class ConsumeTopicsTest {
   }
 
   @Test
+  void aQuerySelectsAsInTheConsole() throws Exception {
+    try (var node = new ManagedNode(directory)) {
+      node.createTopic("orders", 1);
+      node.produce("orders", 0, 5, Duration.ZERO);
+      String consume = "millrace consume orders -f '%o\\n' --from-beginning -e --query ";
+
+      assertThat(node.run(consume + "'(p:0 and o:1) or o:3-9'").out().lines())
+          .containsExactly("1", "3", "4");
+      assertThat(node.run(consume + "'a OR'").status()).isEqualTo(ExitCode.USAGE);
+    }
+  }
+
+  @Test
   void aGroupNamesAMissingTopic() throws Exception {
     try (var node = new ManagedNode(directory)) {
       node.createTopic("orders", 1);

@@ -8,6 +8,7 @@ import io.millrace.admin.text.InvalidInput;
 import io.millrace.cli.CommandRun;
 import io.millrace.toolkit.ExitCode;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,5 +75,14 @@ class QuotaWordsTest {
     CommandRun run = CommandRun.of(("quota set " + words).split(" "));
     assertThat(run.status()).isEqualTo(ExitCode.USAGE);
     assertThat(run.err()).contains(problem);
+  }
+
+  @Test
+  void aUserIsNamedAsBrokersMatchItButAStoredNameStaysReachable() {
+    QuotaWords typed = QuotaWords.parse(List.of("user", "User:auditor "));
+
+    assertThat(typed.normalized().entity()).containsEntry("user", "auditor");
+    assertThat(typed.among(Set.of())).isEqualTo(typed.normalized());
+    assertThat(typed.among(Set.of(typed.named()))).isEqualTo(typed);
   }
 }

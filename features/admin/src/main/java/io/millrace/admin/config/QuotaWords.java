@@ -67,6 +67,32 @@ public record QuotaWords(Map<String, @Nullable String> entity, List<String> rest
     return new QuotaWords(entity, words.subList(at, words.size()));
   }
 
+  /// With the names that brokers match: `User:alice` is `alice`, and surrounding blanks are
+  /// dropped. A quota under the name as it was typed would limit nobody.
+  public QuotaWords normalized() {
+    Map<String, @Nullable String> names = new LinkedHashMap<>();
+    entity.forEach((type, typed) -> names.put(type, typed == null ? null : name(type, typed)));
+    return new QuotaWords(names, rest);
+  }
+
+  private static @Nullable String name(String type, String typed) {
+    String name = typed.strip();
+    if (type.equals(ClientQuotaEntity.USER)) {
+      name = name.replaceFirst("^User:\\s*", "");
+    }
+    if (name.isEmpty() || name.equals("*")) {
+      throw new InvalidInput("'" + typed + "' is not a name", WHO);
+    }
+    return name.equals(DEFAULT) ? null : name;
+  }
+
+  /// For quotas that exist. Other tools store a name as it was typed, so that form comes first.
+  public QuotaWords among(Set<ClientQuotaEntity> existing) {
+    return existing.stream().anyMatch(it -> it.entries().entrySet().containsAll(entity.entrySet()))
+        ? this
+        : normalized();
+  }
+
   public void requireNothingElse() {
     if (!rest.isEmpty()) {
       throw new InvalidInput(rest.getFirst() + " is not a user, client or address", WHO);

@@ -17,7 +17,10 @@ public record ApplicationWarning(
     List<TopicPartition> partitions,
     List<String> groups,
     List<String> transactionalIds) {
-  static final String CHECK = "applications";
+  public static final String CHECK = "applications";
+
+  /// Of one broker.
+  public static final int MAX_PER_KIND = 10;
 
   public static final Operation<Operation.NoParameters, ClusterReport<List<ApplicationWarning>>>
       OPERATION =

@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.jspecify.annotations.Nullable;
 
-/// The change events at the end of a broker's audit file.
+/// The newest change events in a broker's audit files.
 ///
 /// @param position where the next read continues
 /// @param changes lines of the file, the oldest first
-public record AuditTail(long position, List<String> changes) {
+/// @param truncated whether older changes are omitted; null from release 0.8
+public record AuditTail(long position, List<String> changes, @Nullable Boolean truncated) {
 
   public record Request(
       @JsonPropertyDescription("BROKER:POSITION from the previous response.") List<String> from) {

@@ -73,7 +73,7 @@ public final class BrokerReports {
           "audit-changes",
           1,
           Operation.Kind.READ,
-          "Change events in the last MiB of each broker's audit file.",
+          "The newest MiB of change events in each broker's audit files.",
           AuditTail.Request.class,
           new TypeReference<>() {},
           Operation.Permission.onCluster(AclOperation.ALTER));

@@ -80,6 +80,14 @@ public enum Unit {
     return Double.isFinite(value.doubleValue()) ? value : null;
   }
 
+  /// The same, but also null for a fraction, and for `1.000`, which is a thousand in many locales.
+  public @Nullable BigDecimal parseWhole(String text) {
+    BigDecimal value = parse(text);
+    return value == null || value.stripTrailingZeros().scale() > 0 || text.strip().endsWith(".000")
+        ? null
+        : value;
+  }
+
   /// Valid inputs, for an error message.
   public String examples() {
     return switch (dimension) {

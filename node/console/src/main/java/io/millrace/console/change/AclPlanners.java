@@ -36,10 +36,10 @@ record AclPlanners(NodeView node) {
     AclWords.operations(AclWords.word(entry.operation()), resource.resourceType());
     var acl =
         new AclBinding(
-            AclWords.pattern(resource.resourceType(), resource.name(), prefixed, !prefixed),
+            AclWords.pattern(resource.resourceType(), resource.name().strip(), prefixed, false),
             new AccessControlEntry(
-                AclWords.principal(entry.principal()),
-                AclWords.host(entry.host()),
+                AclWords.principal(entry.principal().strip()),
+                AclWords.host(entry.host().strip()),
                 entry.operation(),
                 entry.permissionType()));
     return plan(
@@ -80,7 +80,7 @@ record AclPlanners(NodeView node) {
     ResourceType type = AclWords.type(request.path("type").asText());
     boolean cluster = type == ResourceType.CLUSTER;
     String name = cluster ? Resource.CLUSTER_NAME : request.path("name").asText("");
-    if (name.isEmpty()) {
+    if (name.isBlank()) {
       throw CallFailure.badRequest("The resource name is missing");
     }
     return new AclBinding(

@@ -1,37 +1,36 @@
 package io.millrace.console.change;
 
+import io.millrace.admin.api.ClusterReport;
+import io.millrace.admin.report.AuditTail;
+import io.millrace.console.call.Coverage;
 import io.millrace.console.report.Reports;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /// The last changes in the audit files of all brokers. Each look asks for what is new since the one
 /// before, so the changes of a broker stay while it is down. Belongs to one guard.
 final class AuditFileEnds {
 
-  private static final int MOST = 5_000;
-
   private final Reports reports;
   private final Map<Integer, Long> positions = new HashMap<>();
-  private final List<Change> changes = new ArrayList<>();
+  private final RecentChanges changes;
 
-  AuditFileEnds(Reports reports) {
+  AuditFileEnds(Reports reports, RecentChanges changes) {
+    this.changes = changes;
     this.reports = reports;
   }
 
-  /// The oldest first.
-  List<Change> read() throws InterruptedException {
-    reports
-        .changes(positions)
+  Coverage read() throws InterruptedException {
+    ClusterReport<AuditTail> report = reports.changes(positions);
+    report
+        .brokers()
         .forEach((broker, tail) -> {
           positions.put(broker, tail.position());
-          tail.changes().stream().map(Change::of).filter(Objects::nonNull).forEach(changes::add);
+          tail.changes().forEach(changes::add);
+          if (!Boolean.FALSE.equals(tail.truncated())) {
+            changes.onTruncated();
+          }
         });
-    changes.sort(Comparator.comparingLong(Change::at));
-    changes.subList(0, Math.max(0, changes.size() - MOST)).clear();
-    return List.copyOf(changes);
+    return Coverage.without(report.unavailable().keySet());
   }
 }

@@ -1,9 +1,9 @@
 package io.millrace.console.change;
 
 import io.millrace.admin.client.ClusterClients;
+import io.millrace.console.call.Coverage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,24 +16,22 @@ import org.apache.kafka.common.TopicPartition;
 /// the one before. Belongs to one guard.
 final class AuditTopicEnd {
 
-  /// Sign-ins and refusals are in the topic, too.
-  private static final long FIRST_LOOK = 5_000;
-
-  private static final int MOST = 5_000;
-  private static final long PATIENCE_NANOS = 5_000_000_000L;
+  /// Sign-ins and refusals are in the topic too, so reading all of it may take several calls.
+  private static final long PATIENCE_NANOS = 2_000_000_000L;
 
   private final ClusterClients clients;
   private final String topic;
   private final Map<TopicPartition, Long> read = new HashMap<>();
-  private final List<Change> changes = new ArrayList<>();
+  private final RecentChanges changes;
 
-  AuditTopicEnd(ClusterClients clients, String topic) {
+  AuditTopicEnd(ClusterClients clients, String topic, RecentChanges changes) {
+    this.changes = changes;
     this.clients = clients;
     this.topic = topic;
   }
 
-  /// In the order in which they came here. What cannot be read now comes with a later look.
-  List<Change> read() {
+  /// What cannot be read now comes with a later look.
+  Coverage read() {
     try (Consumer<byte[], byte[]> consumer =
         clients.consumer(Map.of("default.api.timeout.ms", 4_000, "request.timeout.ms", 4_000))) {
       List<TopicPartition> partitions =
@@ -42,35 +40,32 @@ final class AuditTopicEnd {
               .toList();
       Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
       Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
+      if (partitions.isEmpty()) {
+        return Coverage.failed("The audit topic " + topic + " does not exist.");
+      }
       consumer.assign(partitions);
       ends.forEach((partition, end) -> {
-        long from = Math.max(starts.getOrDefault(partition, 0L), end - FIRST_LOOK);
-        long next = Math.max(from, read.getOrDefault(partition, 0L));
-        // The topic was made anew where it ends before that.
-        consumer.seek(partition, Math.min(next, end));
+        long next = read.getOrDefault(partition, 0L);
+        // A topic that ends before that was created again.
+        consumer.seek(
+            partition, Math.max(starts.getOrDefault(partition, 0L), next > end ? 0 : next));
       });
       long beganNanos = System.nanoTime();
       while (ends.entrySet().stream().anyMatch(it -> consumer.position(it.getKey()) < it.getValue())
           && System.nanoTime() - beganNanos < PATIENCE_NANOS) {
         for (ConsumerRecord<byte[], byte[]> each : consumer.poll(Duration.ofMillis(500))) {
-          take(each);
+          if (each.value() != null) {
+            changes.add(new String(each.value(), StandardCharsets.UTF_8));
+          }
         }
       }
       partitions.forEach(partition -> read.put(partition, consumer.position(partition)));
+      return Coverage.cut("The newest changes are not read yet.")
+          .when(
+              ends.entrySet().stream()
+                  .anyMatch(it -> consumer.position(it.getKey()) < it.getValue()));
     } catch (KafkaException _) {
-      // The topic is missing, or nobody leads it: the log of each node tells that.
-    }
-    return List.copyOf(changes);
-  }
-
-  private void take(ConsumerRecord<byte[], byte[]> line) {
-    Change change =
-        line.value() == null ? null : Change.of(new String(line.value(), StandardCharsets.UTF_8));
-    if (change != null) {
-      changes.add(change);
-      if (changes.size() > MOST) {
-        changes.removeFirst();
-      }
+      return Coverage.failed("The audit topic " + topic + " cannot be read.");
     }
   }
 }

@@ -1,14 +1,9 @@
 package io.millrace.console.change;
 
-import static io.millrace.metadata.json.PlainJson.JSON;
-
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.admin.text.Redaction;
 import io.millrace.console.call.Visitor;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
-import java.util.Locale;
+import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
@@ -16,51 +11,44 @@ import org.jspecify.annotations.Nullable;
 /// What somebody has changed, as a line of the audit log tells it.
 ///
 /// @param who the user, without its type
+/// @param before the former values
 /// @param type of what was changed, as ACLs call it
 record Change(
     long at,
     String who,
     @Nullable String from,
     String what,
+    @Nullable String before,
     @JsonIgnore String type,
     @JsonIgnore String name) {
 
-  /// Null for a line that is cut off, or tells of something else.
-  static @Nullable Change of(String line) {
-    try {
-      JsonNode event = JSON.readTree(line);
-      if (!event.path("event").asText().equals("change")
-          || !event.path("result").asText().equals("NONE")) {
-        return null;
-      }
-      String user = event.path("user").asText();
-      return new Change(
-          Instant.parse(event.path("time").asText()).toEpochMilli(),
-          user.substring(user.indexOf(':') + 1),
-          event.path("address").asText(null),
-          sentence(event),
-          event.path("resource").asText(),
-          event.path("name").asText());
-    } catch (JsonProcessingException | DateTimeParseException _) {
-      return null;
-    }
+  /// @param detail the Kafka request that has applied the call, or the call itself
+  static Change of(ChangeEvent call, ChangeEvent detail) {
+    // A trim sends one request to each leader, and the event of a reassignment lacks its target.
+    ChangeEvent described =
+        detail.request().matches("DeleteRecords|AlterPartitionReassignments") ? call : detail;
+    return new Change(
+        call.at(),
+        call.user().substring(call.user().indexOf(':') + 1),
+        call.address().isEmpty() ? null : call.address(),
+        described.sentence(),
+        detail.before().isEmpty() ? null : detail.before(),
+        call.resource(),
+        call.name());
   }
 
-  private static String sentence(JsonNode event) {
-    String name =
-        event.path("resource").asText().toLowerCase(Locale.ROOT)
-            + " "
-            + event.path("name").asText();
-    String what = event.path("what").asText();
-    String more = what.isEmpty() ? "" : ": " + what;
-    return switch (event.path("request").asText()) {
-      case "CreateTopics" -> "Created " + name + more;
-      case "DeleteTopics", "DeleteGroups" -> "Deleted " + name + more;
-      case "IncrementalAlterConfigs", "AlterConfigs" -> "Set " + what + " of " + name;
-      case "CreateAcls" -> "Added a rule for " + name + more;
-      case "DeleteAcls" -> "Removed a rule for " + name + more;
-      default -> "Changed " + name + more;
-    };
+  /// Without the names of hidden topics in a group's offsets.
+  Change redacted(Predicate<String> isHiddenTopic) {
+    return !type.equals("GROUP")
+        ? this
+        : new Change(
+            at,
+            who,
+            from,
+            Redaction.apply(what, isHiddenTopic),
+            before == null ? null : Redaction.apply(before, isHiddenTopic),
+            type,
+            name);
   }
 
   /// Whether the visitor may know of what was changed. The sentence names it.

@@ -5,9 +5,11 @@ import io.millrace.admin.change.Change.Configure;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
 import io.millrace.admin.config.ConfigChange;
+import io.millrace.admin.config.SettingUnits;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.console.access.BrokerResource;
+import io.millrace.console.call.Fields;
 import io.millrace.console.call.Visitor;
 import io.millrace.server.NodeView;
 import java.util.List;
@@ -43,11 +45,14 @@ final class ConfigPlanners {
 
   private PlannedChange plan(Visitor visitor, ConfigResource resource, JsonNode request)
       throws CallFailure, InterruptedException {
-    String key = request.path("key").asText();
+    String key = Fields.name(request, "key");
     if (key.isEmpty() || key.contains("=")) {
       throw CallFailure.badRequest("The key must be the name of a setting");
     }
-    String value = request.path("value").asText(null);
+    String value =
+        request.hasNonNull("value")
+            ? SettingUnits.convert(key, request.get("value").asText())
+            : null;
     var change =
         ConfigChange.read(clients.admin(), resource, List.of(ConfigChange.operation(key, value)));
     // Unlike the reviewed change, this includes a value that may be a secret.

@@ -13,6 +13,7 @@ import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.admin.topic.OffsetTarget;
 import io.millrace.admin.topic.TargetOffsets;
+import io.millrace.console.call.Fields;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.group.GroupWatch;
 import io.millrace.server.NodeView;
@@ -120,8 +121,8 @@ final class GroupPlanners {
   }
 
   private static long number(JsonNode request, String field) throws CallFailure {
-    long number = request.path(field).asLong(-1);
-    if (number < 0) {
+    Long number = Fields.number(request, field, Long.MAX_VALUE);
+    if (number == null) {
       throw CallFailure.badRequest("The " + field + " must be a non-negative number");
     }
     return number;

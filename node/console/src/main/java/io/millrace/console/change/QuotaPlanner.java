@@ -27,11 +27,15 @@ record QuotaPlanner(NodeView node) implements Planner {
     visitor.require(AclOperation.ALTER_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     List<String> words = new ArrayList<>();
     request.path("entity").forEach(word -> words.add(word.asText()));
-    QuotaWords parsed = QuotaWords.parse(words);
+    String value = request.path("value").asText(null);
+    QuotaWords typed = QuotaWords.parse(words);
+    QuotaWords parsed =
+        value == null
+            ? typed.among(node.image().clientQuotas().entities().keySet())
+            : typed.normalized();
     parsed.requireNothingElse();
     ClientQuotaEntity entity = parsed.named();
     String key = parsed.key(request.path("key").asText());
-    String value = request.path("value").asText(null);
     var current = node.image().clientQuotas().entities().get(entity);
     var change =
         new QuotaChange(

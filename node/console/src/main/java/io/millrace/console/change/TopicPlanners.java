@@ -5,6 +5,7 @@ import io.millrace.admin.change.Change.DeleteTopic;
 import io.millrace.admin.change.Change.Trim;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
+import io.millrace.admin.config.SettingUnits;
 import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.admin.text.Counts;
@@ -14,6 +15,7 @@ import io.millrace.admin.topic.RecordDeletion;
 import io.millrace.admin.topic.TargetOffsets;
 import io.millrace.admin.topic.TopicDeletion;
 import io.millrace.console.access.UserRequests;
+import io.millrace.console.call.Fields;
 import io.millrace.console.call.Visitor;
 import io.millrace.server.NodeView;
 import java.util.ArrayList;
@@ -47,12 +49,9 @@ final class TopicPlanners {
   }
 
   PlannedChange create(Visitor visitor, JsonNode request) throws CallFailure, InterruptedException {
-    String name = request.path("name").asText();
-    int partitions = request.path("partitions").asInt(DEFAULT);
-    int replicas = request.path("replicas").asInt(DEFAULT);
-    if (replicas != (short) replicas) {
-      throw CallFailure.badRequest("The replication factor is out of range");
-    }
+    String name = Fields.name(request, "name");
+    int partitions = size(request, "partitions", Integer.MAX_VALUE);
+    int replicas = size(request, "replicas", Short.MAX_VALUE);
     var command = new ShellCommand("topic create", name);
     if (partitions != DEFAULT) {
       command.option("--partitions", partitions);
@@ -74,10 +73,11 @@ final class TopicPlanners {
             null,
             null));
     for (var setting : request.path("settings").properties()) {
-      String value = setting.getValue().asText();
-      topic.configs().add(new CreatableTopicConfig().setName(setting.getKey()).setValue(value));
-      command.option("--config", setting.getKey() + "=" + value);
-      rows.add(new Plan.Row(setting.getKey(), null, value, null, null));
+      String key = setting.getKey().strip();
+      String value = SettingUnits.convert(key, setting.getValue().asText());
+      topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value));
+      command.option("--config", key + "=" + value);
+      rows.add(new Plan.Row(key, null, value, null, null));
     }
     String error = Validation.error(() -> requests.send(visitor, creation(topic, true)));
     return new Plan("Create topic " + name, rows, command.toString(), null, error)
@@ -86,6 +86,13 @@ final class TopicPlanners {
           return new Plan.Done(
               "Created topic " + name, new ShellCommand("topic delete", name).toString());
         });
+  }
+
+  private static int size(JsonNode request, String field, int max) throws CallFailure {
+    return request.path(field).asInt() != DEFAULT
+            && Fields.number(request, field, max) instanceof Long number
+        ? number.intValue()
+        : DEFAULT;
   }
 
   private static String count(int count, String noun) {

@@ -13,6 +13,7 @@ import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations;
 import io.millrace.console.access.NodeRights;
 import io.millrace.console.call.Call;
+import io.millrace.console.call.Coverage;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.report.Reports;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /// The trash page. The broker plans, authorizes and audits its actions.
@@ -61,6 +63,16 @@ public record TrashCalls(NodeView node, boolean masked) {
             listing.entries().size(),
             "warnings",
             listing.warnings(),
+            "coverage",
+            Coverage.first(MAX_ROWS, listing.entries().size())
+                .and(
+                    Coverage.cut(String.join(" ", listing.warnings()))
+                        .when(!listing.warnings().isEmpty()))
+                .and(
+                    Coverage.failed("Entries may be missing.")
+                        .when(!listing.unavailable().isEmpty()))
+                .and(Coverage.visibleTo(call.visitor(), ResourceType.TOPIC))
+                .and(Coverage.visibleTo(call.visitor(), ResourceType.GROUP)),
             "rows",
             listing.entries().stream()
                 .limit(MAX_ROWS)

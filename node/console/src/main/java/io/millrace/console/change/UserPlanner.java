@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.admin.acl.UserChange;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.plan.PlannedChange;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
 import io.millrace.console.access.UserRequests;
 import io.millrace.console.call.Planner;
 import io.millrace.console.call.Visitor;
@@ -30,7 +32,11 @@ record UserPlanner(NodeView node, UserChange.Kind kind) implements Planner {
   @Override
   public PlannedChange plan(Visitor visitor, JsonNode request) throws CallFailure {
     visitor.require(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
-    String user = UserChange.name(request.path("user").asText(""));
+    String typed = request.path("user").asText("");
+    // Another tool may have stored a name with blanks.
+    String user =
+        UserChange.name(
+            kind != UserChange.Kind.ADD && !credentials(typed).isEmpty() ? typed : typed.strip());
     List<ScramCredentialInfo> existing = credentials(user);
     List<ScramCredentialInfo> credentials =
         kind != UserChange.Kind.ADD
@@ -60,6 +66,7 @@ record UserPlanner(NodeView node, UserChange.Kind kind) implements Planner {
     var change = new UserChange(kind, user, existing, credentials);
     return change
         .plan()
+        .reviewed(review(visitor, user))
         .with(_ -> {
           if (!credentials(user).equals(existing)) {
             throw new CallFailure(409, "The user was changed after this plan was made");
@@ -69,6 +76,17 @@ record UserPlanner(NodeView node, UserChange.Kind kind) implements Planner {
           }
           return change.done();
         });
+  }
+
+  private Review review(Visitor visitor, String user) {
+    return kind == UserChange.Kind.REMOVE && visitor.principal().getName().equals(user)
+        ? Review.of(
+            Risk.of(
+                    Risk.Kind.LOSES_ACCESS,
+                    "user " + user,
+                    "This is your own user. You can no longer sign in with its password.")
+                .requiringConsent())
+        : Review.SAFE;
   }
 
   private List<ScramCredentialInfo> credentials(String user) {

@@ -1,7 +1,9 @@
 package io.millrace.console.cluster;
 
+import io.millrace.admin.health.QuorumStatus;
 import io.millrace.admin.health.QuorumView;
 import io.millrace.console.call.Call;
+import io.millrace.console.call.Coverage;
 import io.millrace.console.call.Routes;
 import io.millrace.console.cluster.BrokerRow.Disk;
 import io.millrace.console.figures.Cluster;
@@ -12,7 +14,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.utils.Utils;
@@ -25,6 +29,7 @@ final class BrokerRows {
   private final NodeView node;
   private final Cluster cluster;
   private final DiskPace pace = new DiskPace();
+  private volatile List<Integer> lastVoters = List.of();
 
   BrokerRows(NodeView node, Cluster cluster) {
     this.node = node;
@@ -35,24 +40,62 @@ final class BrokerRows {
     routes.get("brokers", this::answer);
   }
 
-  record Voter(int id, long behind) {}
+  record Voter(int id, @Nullable Long behind) {}
 
-  record Quorum(int leader, List<Voter> voters) {}
+  /// @param state `active`, `no-majority` or `unknown`
+  record Quorum(
+      String state, @Nullable String reason, @Nullable Integer leader, List<Voter> voters) {}
 
-  record Brokers(List<BrokerRow> rows, @Nullable Quorum quorum) {}
+  record Brokers(List<BrokerRow> rows, @Nullable Quorum quorum, Coverage coverage) {}
 
   private void answer(Call call) throws IOException, InterruptedException {
     cluster.prefetch();
     Sight sight = Sight.of(call.visitor(), node);
-    QuorumView view = sight.cluster() ? cluster.quorum().orElse(null) : null;
+    List<BrokerRow> rows = rows(sight);
     call.answer(
         new Brokers(
-            rows(sight),
-            view == null
-                ? null
-                : new Quorum(
-                    view.leader(),
-                    view.voters().stream().map(it -> new Voter(it.id(), it.lag())).toList())));
+            rows,
+            sight.cluster() ? quorum() : null,
+            Coverage.without(
+                    rows.stream()
+                        .filter(it -> it.state().equals("down"))
+                        .map(BrokerRow::id)
+                        .toList())
+                .and(
+                    Coverage.filtered(
+                            "Disks, traffic and controllers need the permission DESCRIBE on the cluster.")
+                        .when(!sight.cluster()))));
+  }
+
+  private Quorum quorum() throws InterruptedException {
+    return switch (cluster.quorumStatus()) {
+      case QuorumStatus.Active(QuorumView view, var _, var _) -> {
+        lastVoters = view.voters().stream().map(QuorumView.Member::id).toList();
+        yield new Quorum(
+            "active",
+            null,
+            view.leader(),
+            view.voters().stream().map(it -> new Voter(it.id(), it.lag())).toList());
+      }
+      case QuorumStatus.NoLeader _ ->
+          new Quorum(
+              "no-majority",
+              "No majority: this node cannot reach an active controller.",
+              null,
+              knownVoters());
+      case QuorumStatus.TimedOut _, QuorumStatus.Unknown _ ->
+          new Quorum("unknown", "The active controller does not respond.", null, knownVoters());
+    };
+  }
+
+  /// Those that a leader has named last, or else the configured and registered controllers.
+  private List<Voter> knownVoters() {
+    Set<Integer> ids = new TreeSet<>(lastVoters);
+    if (ids.isEmpty()) {
+      ids.addAll(node.config().quorumVoters().keySet());
+      ids.addAll(node.image().cluster().controllers().keySet());
+    }
+    return ids.stream().map(id -> new Voter(id, null)).toList();
   }
 
   List<BrokerRow> rows(Sight sight) throws InterruptedException {

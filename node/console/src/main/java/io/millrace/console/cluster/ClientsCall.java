@@ -5,6 +5,7 @@ import io.millrace.admin.report.ClientReport;
 import io.millrace.admin.report.ClientUsage;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
+import io.millrace.console.call.Coverage;
 import io.millrace.console.report.Reports;
 import io.millrace.server.NodeView;
 import java.io.IOException;
@@ -17,7 +18,8 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /// `GET clients`: the applications, as in `millrace client list`.
 public record ClientsCall(NodeView node) implements CallHandler {
-  record Clients(List<ClientUsage> rows, boolean truncated, Set<Integer> missingBrokers) {}
+  record Clients(
+      List<ClientUsage> rows, boolean truncated, Set<Integer> missingBrokers, Coverage coverage) {}
 
   @Override
   public void handle(Call call) throws CallFailure, IOException, InterruptedException {
@@ -28,7 +30,17 @@ public record ClientsCall(NodeView node) implements CallHandler {
           Reports.await(node.operations().read(Reports.NODE, ClientReport.OPERATION, request));
       ClientReport report = ClientReport.merge(brokers, request.sort());
       call.answer(
-          new Clients(report.applications(), report.truncated(), brokers.unavailable().keySet()));
+          new Clients(
+              report.applications(),
+              report.truncated(),
+              brokers.unavailable().keySet(),
+              Coverage.without(brokers.unavailable().keySet())
+                  .and(
+                      Coverage.cut("Only the first applications are listed.")
+                          .when(report.truncated()))
+                  .and(
+                      Coverage.filtered("Only matches of the filter are listed.")
+                          .when(call.parameter("q") instanceof String q && !q.isEmpty()))));
     } catch (InvalidRequestException e) {
       throw CallFailure.badRequest(String.valueOf(e.getMessage()));
     }

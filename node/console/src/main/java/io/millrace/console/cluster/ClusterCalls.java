@@ -5,6 +5,7 @@ import io.millrace.console.call.Routes;
 import io.millrace.console.figures.Cluster;
 import io.millrace.console.figures.PartitionWatch;
 import io.millrace.console.group.GroupCalls;
+import io.millrace.console.records.RecordCalls;
 import io.millrace.console.report.Reports;
 import io.millrace.server.NodeView;
 
@@ -20,12 +21,13 @@ public final class ClusterCalls {
       Reports reports,
       Cluster cluster,
       GroupCalls groups,
+      RecordCalls records,
       Today today) {
 
     BrokerRows brokers = new BrokerRows(node, cluster);
     brokers.addTo(routes);
     SettingsCall settings = new SettingsCall(node, clients);
-    new TopicCalls(node, cluster, new PartitionWatch(reports), groups).addTo(routes);
+    new TopicCalls(node, cluster, new PartitionWatch(reports), groups, records).addTo(routes);
     routes
         .get("overview", new Overview(node, cluster, brokers, groups, today))
         .get("topic/settings", settings::topic)

@@ -6,6 +6,7 @@ import io.millrace.admin.text.Counts;
 import io.millrace.config.AuditSettings;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
+import io.millrace.console.call.Coverage;
 import io.millrace.console.figures.ClientLoad;
 import io.millrace.console.figures.Cluster;
 import io.millrace.console.figures.Flow;
@@ -17,16 +18,25 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /// The call `overview`: is anything wrong, since when, and what to do.
 final class Overview implements CallHandler {
 
-  private static final int SLOWEST = 5;
+  private static final int SLOWEST = 10;
+  private static final int MAX_SKIP_REASONS = 3;
   private static final int MOST_TROUBLES = 50;
 
   /// The verdict on brokers does not wait longer for the first look at all groups.
@@ -62,7 +72,10 @@ final class Overview implements CallHandler {
       List<BrokerRow> brokers,
       @Nullable List<GroupRow> groups,
       List<?> changes,
-      boolean changesKnown) {}
+      boolean changesKnown,
+      Coverage troublesCoverage,
+      Coverage groupsCoverage,
+      Coverage changesCoverage) {}
 
   @Override
   public void handle(Call call) throws IOException, InterruptedException {
@@ -70,9 +83,11 @@ final class Overview implements CallHandler {
     cluster.prefetch();
     Diagnosis diagnosis = cluster.diagnosis(sight::topic);
     List<Trouble> troubles = new ArrayList<>();
+    Set<String> reported = new HashSet<>();
     for (Problem problem : diagnosis.problems()) {
       if (sight.problem(problem)) {
         troubles.add(trouble(problem));
+        reported.addAll(problem.groups());
       }
     }
     if (sight.cluster() && !diagnosis.skipped().isEmpty()) {
@@ -83,11 +98,7 @@ final class Overview implements CallHandler {
       troubles.add(
           new Trouble(
               "warn",
-              groups.omitted() > 0
-                  ? "The list omits "
-                      + Counts.of(groups.omitted(), "group")
-                      + ". Active groups come first."
-                  : "Some groups may not be listed: a group coordinator is unavailable.",
+              String.valueOf(groups.coverage().reason()),
               null,
               "See the brokers",
               "/brokers"));
@@ -96,36 +107,56 @@ final class Overview implements CallHandler {
         complete
             ? groups.visible(call.visitor()).stream().filter(GroupCalls::isBehind).toList()
             : List.of();
-    List<GroupRow> stuck = slow.stream().filter(Overview::needsAttention).toList();
-    int count = troubles.size() + stuck.size();
-    stuck.stream().limit(SLOWEST).map(Overview::trouble).forEach(troubles::add);
-    if (stuck.size() > SLOWEST) {
-      troubles.add(
-          new Trouble(
-              "warn",
-              String.format(Locale.ROOT, "%,d groups in total are falling behind.", stuck.size()),
-              null,
-              "See them",
-              "/groups?only=behind"));
-    }
+    slow.stream()
+        .filter(it -> it.remedy() != null && !reported.contains(it.id()))
+        .map(Overview::trouble)
+        .forEach(troubles::add);
+    Coverage ofGroups =
+        complete
+            ? groups.coverage(call.visitor())
+            : Coverage.cut("The groups are not checked yet.");
+    Coverage ofTroubles =
+        Coverage.first(MOST_TROUBLES, troubles.size())
+            .and(ofGroups)
+            .and(
+                Coverage.failed("Some health checks were skipped.")
+                    .when(!diagnosis.skipped().isEmpty()))
+            .and(Coverage.visibleTo(call.visitor(), ResourceType.TOPIC))
+            .and(
+                Coverage.filtered("You may not see the problems of the cluster.")
+                    .when(!sight.cluster()));
+    Today.Changes changes =
+        sight.cluster()
+            ? today.changes(call.visitor(), startOfDayMs(call))
+            : new Today.Changes(List.of(), Coverage.needs(AclOperation.DESCRIBE));
     call.answer(
         new All(
-            verdict(diagnosis, count, complete, sight),
+            verdict(diagnosis, troubles.size(), complete ? slow : null, ofTroubles, sight),
             troubles.stream().limit(MOST_TROUBLES).toList(),
             sight.cluster() ? cluster.traffic().flow() : Traffic.unknown(),
             sight.cluster() ? cluster.traffic().load() : null,
             brokers.rows(sight),
             complete ? slow.stream().limit(SLOWEST).toList() : null,
-            sight.cluster() ? today.changes(call.visitor()) : List.of(),
-            sight.cluster() && AuditSettings.of(node.config().values().originals()).wanted()));
+            changes.rows(),
+            sight.cluster() && AuditSettings.of(node.config().values().originals()).wanted(),
+            ofTroubles,
+            ofGroups.and(Coverage.first(SLOWEST, slow.size())),
+            changes.coverage()));
   }
 
-  /// Only `health` can tell a failed consumer from a job between its runs.
-  private static boolean needsAttention(GroupRow group) {
-    return group.reason() != null && (group.members() > 0 || group.kind().equals("share"));
+  private static long startOfDayMs(Call call) {
+    return call.parameter("since") instanceof String since && since.matches("\\d{1,18}")
+        ? Long.parseLong(since)
+        : Instant.now().truncatedTo(ChronoUnit.DAYS).toEpochMilli();
   }
 
-  private static Verdict verdict(Diagnosis diagnosis, int troubles, boolean complete, Sight sight) {
+  /// @param behind null while the groups are unknown
+  private static Verdict verdict(
+      Diagnosis diagnosis,
+      int troubles,
+      @Nullable List<GroupRow> behind,
+      Coverage coverage,
+      Sight sight) {
     int unwritable = diagnosis.unwritable().size();
     if (!diagnosis.healthy()) {
       return new Verdict(
@@ -144,8 +175,20 @@ final class Overview implements CallHandler {
     if (troubles == 0 && !sight.cluster()) {
       return new Verdict("ok", "Your topics are served. You may not see the rest of the cluster.");
     }
-    if (troubles == 0 && !complete) {
-      return new Verdict("ok", "Everything is served.");
+    if (troubles == 0 && behind == null) {
+      return new Verdict("unknown", "Everything is served. Groups are not checked yet.");
+    }
+    if (troubles == 0 && behind != null && !behind.isEmpty()) {
+      return new Verdict(
+          "ok",
+          "Everything is served. "
+              + Counts.of(behind.size(), "group")
+              + (behind.size() == 1 ? " is behind." : " are behind."));
+    }
+    if (troubles == 0 && coverage.reason() != null) {
+      return new Verdict(
+          coverage.state() == Coverage.State.FILTERED ? "ok" : "unknown",
+          "No problem was found. " + coverage.reason());
     }
     return switch (troubles) {
       case 0 ->
@@ -167,15 +210,39 @@ final class Overview implements CallHandler {
         sentence(problem.text()),
         cluster.since(problem).orElse(null),
         sentence(problem.remedy()),
-        problem.partitions().isEmpty() ? "/brokers" : "/topics?only=trouble");
+        !problem.groups().isEmpty()
+            ? link(problem.groups().getFirst())
+            : problem.partitions().isEmpty() ? "/brokers" : "/topics?only=trouble");
   }
 
+  /// A node that is down fails many checks for the same reason.
   private static Trouble skipped(List<Diagnosis.Skipped> checks) {
-    String reasons =
+    Map<String, List<String>> byReason =
         checks.stream()
-            .map(it -> sentence(it.check().replace('_', ' ') + ": " + it.reason()))
+            .collect(
+                Collectors.groupingBy(
+                    Diagnosis.Skipped::reason,
+                    LinkedHashMap::new,
+                    Collectors.mapping(it -> it.check().replace('_', ' '), Collectors.toList())));
+    String reasons =
+        byReason.entrySet().stream()
+            .limit(MAX_SKIP_REASONS)
+            .map(it ->
+                sentence(
+                    (it.getValue().size() == 1
+                            ? it.getValue().getFirst()
+                            : Counts.of(it.getValue().size(), "check"))
+                        + ": "
+                        + it.getKey()))
             .collect(Collectors.joining(" "));
-    return new Trouble("warn", "Some health checks were skipped.", null, reasons, "/brokers");
+    return new Trouble(
+        "warn",
+        "Some health checks were skipped.",
+        null,
+        byReason.size() > MAX_SKIP_REASONS
+            ? reasons + " To see the others, run: millrace health"
+            : reasons,
+        "/brokers");
   }
 
   /// A trailing command gets no period, so that it can be copied.
@@ -190,6 +257,10 @@ final class Overview implements CallHandler {
         group.id() + ": " + group.reason() + ".",
         group.since(),
         "See the group",
-        "/groups?g=" + URLEncoder.encode(group.id(), StandardCharsets.UTF_8));
+        link(group.id()));
+  }
+
+  private static String link(String group) {
+    return "/groups?g=" + URLEncoder.encode(group, StandardCharsets.UTF_8);
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
 import io.millrace.admin.config.ConfigSnapshot;
+import io.millrace.admin.config.SettingUnits;
 import io.millrace.console.access.BrokerResource;
 import io.millrace.console.call.Call;
 import io.millrace.server.NodeView;
@@ -30,6 +31,8 @@ record SettingsCall(NodeView node, ClusterClients clients) {
       @Nullable String value,
       String source,
       @Nullable String byDefault,
+      @Nullable String display,
+      @Nullable String defaultDisplay,
       @Nullable String doc,
       boolean readOnly,
       boolean sensitive) {
@@ -84,6 +87,8 @@ record SettingsCall(NodeView node, ClusterClients clients) {
         snapshot.effective(key),
         file ? "file" : source(source),
         snapshot.inherited(key),
+        SettingUnits.display(key, snapshot.effective(key)),
+        SettingUnits.display(key, snapshot.inherited(key)),
         plain(entry.documentation()),
         entry.isReadOnly(),
         entry.isSensitive());

@@ -1,7 +1,9 @@
 package io.millrace.console.cluster;
 
+import io.millrace.admin.change.Resources;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.console.call.Call;
+import io.millrace.console.call.Coverage;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.figures.Cluster;
@@ -13,6 +15,7 @@ import io.millrace.console.figures.TopicTraffic;
 import io.millrace.console.figures.Traffic;
 import io.millrace.console.group.GroupCalls;
 import io.millrace.console.group.GroupRow;
+import io.millrace.console.records.RecordCalls;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.SideTopics;
 import io.millrace.server.NodeView;
@@ -35,15 +38,18 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.jspecify.annotations.Nullable;
 
 /// The calls `topics` and `topic`. With 10,000 topics the node filters and sorts, and gives 200.
-record TopicCalls(NodeView node, Cluster cluster, PartitionWatch watch, GroupCalls groups) {
+record TopicCalls(
+    NodeView node, Cluster cluster, PartitionWatch watch, GroupCalls groups, RecordCalls records) {
 
   private static final int PAGE = 200;
+  private static final String DEAD_LETTER_SETTING = "errors.deadletterqueue.group.enable";
 
   void addTo(Routes routes) {
     routes.get("topics", this::list).get("topic", this::one);
   }
 
-  record Topics(int total, int matching, List<TopicRow> rows, @Nullable Integer next) {}
+  record Topics(
+      int total, int matching, List<TopicRow> rows, @Nullable Integer next, Coverage coverage) {}
 
   record Shape(int partitions, int replicas) {}
 
@@ -69,7 +75,9 @@ record TopicCalls(NodeView node, Cluster cluster, PartitionWatch watch, GroupCal
       @Nullable Long remoteBytes,
       @Nullable Flow flow,
       List<Partition> partitions,
-      List<GroupRow> groups) {}
+      List<GroupRow> groups,
+      Coverage groupsCoverage,
+      boolean deadLetters) {}
 
   private void list(Call call) throws CallFailure, IOException, InterruptedException {
     cluster.prefetch();
@@ -106,7 +114,16 @@ record TopicCalls(NodeView node, Cluster cluster, PartitionWatch watch, GroupCal
         sorted.subList(from, to).stream()
             .map(topic -> row(topic, slowest.get(topic.name()), traffic))
             .toList();
-    call.answer(new Topics(total, sorted.size(), rows, to < sorted.size() ? to : null));
+    call.answer(
+        new Topics(
+            total,
+            sorted.size(),
+            rows,
+            to < sorted.size() ? to : null,
+            Coverage.first(to, sorted.size())
+                .and(Coverage.matching(sorted.size(), total))
+                .and(Coverage.visibleTo(call.visitor(), ResourceType.TOPIC))
+                .and(only.equals("trouble") ? groups.coverage() : Coverage.COMPLETE)));
   }
 
   /// The overview's troubles lead here.
@@ -205,7 +222,19 @@ record TopicCalls(NodeView node, Cluster cluster, PartitionWatch watch, GroupCal
             partitions,
             groups.visible(call.visitor()).stream()
                 .filter(group -> group.topics().contains(name))
-                .toList()));
+                .toList(),
+            groups.coverage(call.visitor()),
+            isDeadLetterTopic(call.visitor(), topic)));
+  }
+
+  private boolean isDeadLetterTopic(Visitor visitor, TopicImage topic) throws InterruptedException {
+    var facts = node.changes().reviewer().facts();
+    return facts.deadLetterTopics().containsValue(topic.name())
+        || Boolean.parseBoolean(
+            facts.overrides(Resources.topic(topic.name())).get(DEAD_LETTER_SETTING))
+        || (visitor.may(AclOperation.READ, ResourceType.TOPIC, topic.name())
+            && !Topic.isInternal(topic.name())
+            && records.hasDeadLetters(topic));
   }
 
   private static Partition partition(

@@ -79,6 +79,25 @@ public final class Cluster {
     return traffic.get();
   }
 
+  public QuorumStatus quorumStatus() throws InterruptedException {
+    return quorum.get();
+  }
+
+  /// The results of the brokers' health checks, by name.
+  public Map<String, Observation<FeatureCheck.Result>> checks() throws InterruptedException {
+    return features.get();
+  }
+
+  public void prefetchChecks() {
+    features.prefetch();
+  }
+
+  /// After a change that may have resolved a problem.
+  public void forgetChecks() {
+    features.forget();
+    whole.forget();
+  }
+
   /// Empty unless an active controller has responded.
   public Optional<QuorumView> quorum() throws InterruptedException {
     return quorum.get().active();

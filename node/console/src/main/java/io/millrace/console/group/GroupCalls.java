@@ -4,6 +4,7 @@ import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.text.Redaction;
 import io.millrace.console.call.Call;
+import io.millrace.console.call.Coverage;
 import io.millrace.console.call.Routes;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.figures.Flow;
@@ -27,7 +28,7 @@ public record GroupCalls(GroupWatch watch) {
     routes.get("groups", this::list).get("group", this::one);
   }
 
-  record Groups(int total, int behind, boolean complete, List<GroupRow> rows) {}
+  record Groups(int total, int behind, boolean complete, List<GroupRow> rows, Coverage coverage) {}
 
   record Group(
       String id,
@@ -35,10 +36,14 @@ public record GroupCalls(GroupWatch watch) {
       String kind,
       String headline,
       @Nullable String reason,
+      @Nullable String remedy,
       @Nullable Long since,
+      String behind,
+      boolean complete,
       Flow flow,
       List<GroupView.Member> members,
-      List<GroupView.Place> partitions) {}
+      List<GroupView.Place> partitions,
+      Coverage coverage) {}
 
   /// Begins to ask for the groups, and does not wait.
   public void prefetch() {
@@ -50,9 +55,14 @@ public record GroupCalls(GroupWatch watch) {
     return watch.isThereWithin(patience);
   }
 
-  /// The number of groups that [#visible] is known to lack.
-  public int omitted() throws InterruptedException {
-    return watch.omitted();
+  /// What the cluster could not report of its groups.
+  public Coverage coverage() throws InterruptedException {
+    return watch.coverage();
+  }
+
+  /// Of [#visible].
+  public Coverage coverage(Visitor visitor) throws InterruptedException {
+    return coverage().and(Coverage.visibleTo(visitor, ResourceType.GROUP));
   }
 
   /// False if [#visible] may lack groups.
@@ -74,7 +84,8 @@ public record GroupCalls(GroupWatch watch) {
 
   /// Whether it is worth a look.
   public static boolean isBehind(GroupRow row) {
-    return row.reason() != null || !row.complete() || row.lagMs() > NOTABLE_MS;
+    return row.isConsumer()
+        && (row.reason() != null || !row.complete() || row.lagMs() > NOTABLE_MS);
   }
 
   /// Without the topics that the visitor must not know of.
@@ -82,10 +93,8 @@ public record GroupCalls(GroupWatch watch) {
     GroupRow row = view.row();
     if (seesAll(visitor, row.topics())) {
       // A reason may name another topic, such as the group's dead-letter topic.
-      return row.reason() instanceof String reason
-          ? view.withReason(
-              Redaction.apply(reason, name -> watch.topicExists(name) && !sees(visitor, name)))
-          : view;
+      return view.redacted(
+          text -> Redaction.apply(text, name -> watch.topicExists(name) && !sees(visitor, name)));
     }
     List<String> topics = row.topics().stream().filter(topic -> sees(visitor, topic)).toList();
     List<GroupView.Place> places =
@@ -103,9 +112,9 @@ public record GroupCalls(GroupWatch watch) {
             null,
             null,
             null,
+            null,
             row.members()),
         lag,
-        false,
         new History(),
         view.members().stream().map(member -> member.within(places)).toList(),
         places);
@@ -129,16 +138,20 @@ public record GroupCalls(GroupWatch watch) {
     String asked = call.parameter("q");
     String words = asked == null ? "" : asked.toLowerCase(Locale.ROOT);
     boolean onlyBehind = "behind".equals(call.parameter("only"));
+    List<GroupRow> matching =
+        all.stream()
+            .filter(row -> row.id().toLowerCase(Locale.ROOT).contains(words))
+            .filter(row -> !onlyBehind || isBehind(row))
+            .toList();
     call.answer(
         new Groups(
             all.size(),
             (int) all.stream().filter(GroupCalls::isBehind).count(),
             isComplete(),
-            all.stream()
-                .filter(row -> row.id().toLowerCase(Locale.ROOT).contains(words))
-                .filter(row -> !onlyBehind || isBehind(row))
-                .limit(MOST_ROWS)
-                .toList()));
+            matching.stream().limit(MOST_ROWS).toList(),
+            coverage(call.visitor())
+                .and(Coverage.first(MOST_ROWS, matching.size()))
+                .and(Coverage.matching(matching.size(), all.size()))));
   }
 
   private void one(Call call) throws CallFailure, IOException, InterruptedException {
@@ -161,15 +174,22 @@ public record GroupCalls(GroupWatch watch) {
             row.kind(),
             headline(view),
             row.reason(),
+            row.remedy(),
             row.since(),
+            row.behind(),
+            row.complete(),
             view.history().flow(System.currentTimeMillis(), "records"),
             view.members(),
-            view.partitions()));
+            view.partitions(),
+            Coverage.visibleTo(call.visitor(), ResourceType.TOPIC)
+                .and(
+                    Coverage.failed("A partition leader does not respond.")
+                        .when(!row.complete()))));
   }
 
   private static String headline(GroupView view) {
     GroupRow row = view.row();
-    if (row.reason() != null) {
+    if (row.reason() != null && row.members() > 0) {
       return row.id() + " does not keep up";
     }
     if (!row.complete()) {
@@ -185,6 +205,6 @@ public record GroupCalls(GroupWatch watch) {
     if (row.behind().equals("0") || !isBehind(row)) {
       return row.id() + " keeps up";
     }
-    return row.id() + (view.catchesUp() ? " catches up" : " is behind");
+    return row.id() + " is behind";
   }
 }

@@ -1,5 +1,7 @@
 package io.millrace.console.group;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.millrace.admin.records.sendback.DeadLetters;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// @param complete false if the lag of a partition is unknown; `behind` is then a lower bound
 /// @param expired the part of the lag that was deleted before it was read
 /// @param behindMs the age of the oldest unread record
-/// @param since when it stopped; only where there is a reason
-/// @param reason why it does not go on; null where all is well
+/// @param since when that record arrived
+/// @param reason why it does not go on; null if none is known
+/// @param remedy null unless the group needs attention
 public record GroupRow(
     String id,
     String state,
@@ -23,11 +26,13 @@ public record GroupRow(
     @Nullable Long behindMs,
     @Nullable Long since,
     @Nullable String reason,
+    @Nullable String remedy,
     int members) {
 
-  /// Those with a reason, then by the age of what waits, then by name.
+  /// Those that need attention, those with a reason, then by the age of what waits, then by name.
   static final Comparator<GroupRow> SLOWEST_FIRST =
-      Comparator.comparing((GroupRow row) -> row.reason == null)
+      Comparator.comparing((GroupRow row) -> row.remedy == null)
+          .thenComparing(row -> row.reason == null)
           .thenComparingLong(row -> -row.lagMs())
           .thenComparing(GroupRow::id);
 
@@ -36,8 +41,14 @@ public record GroupRow(
     return behindMs == null ? 0 : behindMs;
   }
 
-  GroupRow withReason(String text) {
+  /// False for a group that only stores the progress of a send-back.
+  @JsonIgnore
+  public boolean isConsumer() {
+    return !id.startsWith(DeadLetters.GROUP_PREFIX);
+  }
+
+  GroupRow withReason(String text, @Nullable String advice) {
     return new GroupRow(
-        id, state, kind, topics, behind, complete, expired, behindMs, since, text, members);
+        id, state, kind, topics, behind, complete, expired, behindMs, since, text, advice, members);
   }
 }

@@ -4,6 +4,7 @@ import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.console.figures.History;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// All that is known of a group.
@@ -12,13 +13,21 @@ import org.jspecify.annotations.Nullable;
 record GroupView(
     GroupRow row,
     GroupProgress lag,
-    boolean catchesUp,
     History history,
     List<Member> members,
     List<Place> partitions) {
 
-  GroupView withReason(String reason) {
-    return new GroupView(row.withReason(reason), lag, catchesUp, history, members, partitions);
+  GroupView redacted(UnaryOperator<String> redact) {
+    return row.reason() instanceof String reason
+        ? new GroupView(
+            row.withReason(
+                redact.apply(reason),
+                row.remedy() instanceof String remedy ? redact.apply(remedy) : null),
+            lag,
+            history,
+            members,
+            partitions)
+        : this;
   }
 
   record Member(int n, String id, String client, String host, int partitions) {
@@ -41,7 +50,6 @@ record GroupView(
       @Nullable String behind,
       @Nullable String expired,
       @Nullable Long behindMs,
-      @Nullable Long lastCommit,
       @Nullable Window window) {}
 
   /// A share group's deliveries in one partition.

@@ -2,16 +2,18 @@ package io.millrace.console.group;
 
 import io.millrace.admin.client.ClusterClients;
 import io.millrace.admin.group.AdminLagReader;
-import io.millrace.admin.group.Arrivals.Waiting;
 import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.LagSnapshot;
-import io.millrace.admin.group.PartitionLag;
-import io.millrace.admin.report.ReaderPlace;
+import io.millrace.admin.health.ApplicationWarning;
+import io.millrace.admin.health.FeatureCheck;
+import io.millrace.admin.health.Observation;
+import io.millrace.admin.health.Problem;
 import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.admin.text.Counts;
 import io.millrace.admin.topic.LogRange;
-import io.millrace.admin.topic.PartitionOffsets;
-import io.millrace.console.figures.History;
+import io.millrace.console.call.Coverage;
+import io.millrace.console.figures.Cluster;
 import io.millrace.console.figures.Kept;
 import io.millrace.console.report.Reports;
 import io.millrace.peer.Leaders;
@@ -20,28 +22,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.jspecify.annotations.Nullable;
 
-/// How far all groups are, shared by all browsers. What is seen of them between two looks tells who
-/// stands still. Any thread that may block.
+/// The lag and the problems of all groups, shared by all browsers. Any thread that may block.
 public final class GroupWatch {
 
-  private static final int TIMEOUT_MS = 4_000;
-
-  private record Snapshot(Map<String, GroupView> groups, boolean complete, int omitted) {}
+  private record Snapshot(
+      Map<String, GroupView> groups, boolean complete, int omitted, Coverage reasons) {}
 
   private final NodeView node;
   private final Reports reports;
@@ -49,12 +44,12 @@ public final class GroupWatch {
   private final AdminLagReader fallback;
   private final Kept<Snapshot> views;
 
-  private final Map<String, Progress> progress = new HashMap<>();
-  private final Map<String, History> histories = new HashMap<>();
-  private long lookedMs;
+  private final Cluster cluster;
+  private final Map<String, Trend> trends = new HashMap<>();
 
-  public GroupWatch(NodeView node, ClusterClients clients, Reports reports) {
+  public GroupWatch(NodeView node, ClusterClients clients, Reports reports, Cluster cluster) {
     this.node = node;
+    this.cluster = cluster;
     this.reports = reports;
     this.views = Kept.ofAllTopics(node, 2_500, this::look);
     this.clients = clients;
@@ -82,16 +77,20 @@ public final class GroupWatch {
 
   private static GroupView viewOnce(GroupSnapshot group, LagSnapshot snapshot) {
     long nowMs = System.currentTimeMillis();
-    GroupProgress lag = snapshot.progress().apply(group);
-    var seen = new Progress();
-    seen.look(nowMs, group, lag.lag());
-    return new Judgement(
-            nowMs, group, seen, lag, snapshot.arrivalTimes(), Map.of(), Map.of(), Map.of())
-        .view(new History());
+    return new GroupViews(nowMs, snapshot.arrivalTimes(), Map.of(), Map.of())
+        .of(group, snapshot.progress().apply(group), new Trend());
   }
 
-  int omitted() throws InterruptedException {
-    return views.get().omitted();
+  /// Whether [#views] has all groups, and their reasons.
+  Coverage coverage() throws InterruptedException {
+    Snapshot all = views.get();
+    Coverage groups =
+        all.omitted > 0
+            ? Coverage.cut(
+                "The list omits " + Counts.of(all.omitted, "group") + ". Active groups come first.")
+            : Coverage.failed("Some groups may not be listed: a group coordinator is unavailable.")
+                .when(!all.complete);
+    return groups.and(all.reasons);
   }
 
   /// False if groups may be missing.
@@ -109,53 +108,59 @@ public final class GroupWatch {
 
   /// After a change.
   public void forget() {
+    cluster.forgetChecks();
     views.forget();
   }
 
   /// One at a time: [Kept] sees to it.
   private Snapshot look() throws InterruptedException {
+    cluster.prefetchChecks();
     LagSnapshot snapshot = readLag();
     List<GroupSnapshot> groups = snapshot.groups();
     boolean complete =
         snapshot.complete() && snapshot.unreadable().isEmpty() && hasAllCoordinators();
-    Map<Waiting, Long> times = snapshot.arrivalTimes();
-    Set<TopicPartition> overdue = overdue(snapshot, times);
-    Map<TopicPartition, List<ReaderPlace>> readers = readers(overdue);
-    Map<TopicPartition, Long> stable = lastStableOffsets(overdue);
-    var windows = windows(groups);
-    long nowMs = System.currentTimeMillis();
+    var checks = cluster.checks();
+    Map<String, Problem> problems = new HashMap<>();
+    checks.values().stream()
+        .flatMap(it -> it.known().stream())
+        .flatMap(it -> it.problems().stream())
+        .forEach(problem -> problem.groups().forEach(id -> problems.putIfAbsent(id, problem)));
+    var viewer =
+        new GroupViews(
+            System.currentTimeMillis(), snapshot.arrivalTimes(), problems, windows(groups));
     List<GroupView> judged = new ArrayList<>();
     var progressOf = snapshot.progress();
     for (GroupSnapshot group : groups) {
       GroupProgress lag = progressOf.apply(group);
-      long behind = lag.lag();
-      Progress seen = progress.computeIfAbsent(group.id(), _ -> new Progress());
-      long before = seen.committed();
-      seen.look(nowMs, group, behind);
-      History history = histories.computeIfAbsent(group.id(), _ -> new History());
-      if (lookedMs > 0 && before >= 0 && lag.isComplete()) {
-        double rate = Math.max(0, seen.committed() - before) / ((nowMs - lookedMs) / 1e3);
-        history.add(lookedMs, nowMs, rate, behind);
-      }
-      judged.add(
-          new Judgement(
-                  nowMs,
-                  group,
-                  seen,
-                  lag,
-                  times,
-                  readers,
-                  stable,
-                  windows.getOrDefault(group.id(), Map.of()))
-              .view(history));
+      Trend trend = trends.computeIfAbsent(group.id(), _ -> new Trend());
+      trend.add(viewer.nowMs(), lag, !group.members().isEmpty());
+      judged.add(viewer.of(group, lag, trend));
     }
     judged.sort(Comparator.comparing(GroupView::row, GroupRow.SLOWEST_FIRST));
     Map<String, GroupView> found = LinkedHashMap.newLinkedHashMap(judged.size());
     judged.forEach(view -> found.put(view.row().id(), view));
-    progress.keySet().retainAll(found.keySet());
-    histories.keySet().retainAll(found.keySet());
-    lookedMs = nowMs;
-    return new Snapshot(found, complete, snapshot.omittedGroups());
+    trends.keySet().retainAll(found.keySet());
+    return new Snapshot(
+        found, complete, snapshot.omittedGroups(), reasons(checks.get(ApplicationWarning.CHECK)));
+  }
+
+  private static Coverage reasons(@Nullable Observation<FeatureCheck.Result> check) {
+    if (!(check instanceof Observation.Known<FeatureCheck.Result>(var result))
+        || !result.unchecked().isEmpty()) {
+      return Coverage.failed("Some brokers have not checked their groups for progress.");
+    }
+    boolean atLimit =
+        result.problems().stream()
+            .filter(it -> !it.groups().isEmpty())
+            .collect(
+                Collectors.groupingBy(
+                    it -> List.of(it.kind(), it.brokers()), Collectors.counting()))
+            .containsValue((long) ApplicationWarning.MAX_PER_KIND);
+    return Coverage.cut(
+            "Further groups may have problems: a broker reports "
+                + ApplicationWarning.MAX_PER_KIND
+                + " of a kind.")
+        .when(atLimit);
   }
 
   /// The leaders' reports of share groups, by group.
@@ -195,39 +200,5 @@ public final class GroupWatch {
 
   private boolean hasLeader(TopicPartition partition) {
     return Leaders.of(node.image(), partition) != Leaders.NONE;
-  }
-
-  private Map<TopicPartition, Long> lastStableOffsets(Set<TopicPartition> partitions) {
-    var options = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED).timeoutMs(TIMEOUT_MS);
-    return PartitionOffsets.ask(clients.admin(), partitions, _ -> OffsetSpec.latest(), options)
-        .offsets();
-  }
-
-  /// Where records have waited for a group with members so long that a reason is due.
-  private static Set<TopicPartition> overdue(LagSnapshot snapshot, Map<Waiting, Long> times) {
-    long oldMs = System.currentTimeMillis() - Reasons.OLD_MS;
-    Set<TopicPartition> overdue = new HashSet<>();
-    var progressOf = snapshot.progress();
-    for (GroupSnapshot group : snapshot.groups()) {
-      if (!group.members().isEmpty()) {
-        for (PartitionLag lag : progressOf.apply(group).partitions()) {
-          if (lag.committed() != null && times.getOrDefault(lag.next(), Long.MAX_VALUE) <= oldMs) {
-            overdue.add(lag.partition());
-          }
-        }
-      }
-    }
-    return overdue;
-  }
-
-  /// Where consumers are in these partitions.
-  private Map<TopicPartition, List<ReaderPlace>> readers(Set<TopicPartition> partitions)
-      throws InterruptedException {
-    List<String> topics = partitions.stream().map(TopicPartition::topic).distinct().toList();
-    return topics.isEmpty()
-        ? Map.of()
-        : reports.readers(topics).values().stream()
-            .flatMap(List::stream)
-            .collect(Collectors.groupingBy(ReaderPlace::partition));
   }
 }

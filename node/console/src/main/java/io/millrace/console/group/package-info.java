@@ -1,7 +1,6 @@
 /// Groups of consumers: how far behind, and why.
 ///
-/// Programs outside see only commits. A broker sees fetches, too
-/// ([io.millrace.console.group.Reasons]).
+/// The reasons are the problems that the brokers' health checks report.
 @NullMarked
 package io.millrace.console.group;
 

@@ -44,8 +44,14 @@ final class Dispatch {
   }
 
   /// For who has to sign in first.
-  Answer stranger() {
-    return Json.answer(401, Map.of("error", "Sign in first", "signIn", door.way()));
+  Answer stranger(boolean sentToken) {
+    return Json.answer(
+        401,
+        Map.of(
+            "error",
+            sentToken ? "The token is wrong or has expired" : "Sign in first",
+            "signIn",
+            door.way()));
   }
 
   /// Responds to one request, and may block.

@@ -74,7 +74,8 @@ final class Reception implements HttpRoute {
       if (!call(head).equals(SESSION) || head.header(HttpHeaderNames.AUTHORIZATION) != null) {
         refusals.refused(null, address, call(head), null, Dispatch.UNAUTHENTICATED);
       }
-      return new HttpRoute.Rejected(dispatch.stranger());
+      return new HttpRoute.Rejected(
+          dispatch.stranger(head.header(HttpHeaderNames.AUTHORIZATION) != null));
     }
     CallHandler handler = routes.handler(head.reads(), call(head));
     if (handler == null && !call(head).equals(Dispatch.SIGN_OUT)) {

@@ -3,10 +3,14 @@ package io.millrace.console.keys;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.ClusterClients;
 import io.millrace.admin.records.mask.Masks;
+import io.millrace.admin.records.view.KeyQuery;
+import io.millrace.admin.text.Counts;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
+import io.millrace.console.call.Coverage;
 import io.millrace.management.hot.KeyTraffic;
 import io.millrace.management.hot.PartitionTraffic;
+import io.millrace.management.hot.TopicTraffic;
 import io.millrace.management.hot.advice.HotReport;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,13 +40,20 @@ public record HotKeysCall(ClusterClients clients, Masks masks) implements CallHa
       List<Partition> partitions,
       List<Key> keys,
       List<Cure> cures,
-      String accuracy) {}
+      String accuracy,
+      Coverage coverage) {}
 
   record Partition(int partition, double share, List<KeyShare> keys) {}
 
-  record KeyShare(String key, double share) {}
+  record KeyShare(String key, @Nullable String query, double share) {}
 
-  record Key(String key, int partition, double ofTopic, double ofPartition, double ofTopicError) {}
+  record Key(
+      String key,
+      @Nullable String query,
+      int partition,
+      double ofTopic,
+      double ofPartition,
+      double ofTopicError) {}
 
   record Cure(String what, double fullest, String cost, @Nullable String command) {}
 
@@ -81,12 +92,15 @@ public record HotKeysCall(ClusterClients clients, Masks masks) implements CallHa
               report.share(partition),
               busiest.stream()
                   .limit(OF_A_PARTITION)
-                  .map(key -> new KeyShare(key.key().text(), partition.share(key)))
+                  .map(key ->
+                      new KeyShare(
+                          key.key().text(), KeyQuery.of(key.key().bytes()), partition.share(key)))
                   .toList()));
       for (KeyTraffic key : busiest) {
         keys.add(
             new Key(
                 key.key().text(),
+                KeyQuery.of(key.key().bytes()),
                 partition.partition(),
                 report.ofTopic(partition, key),
                 partition.share(key),
@@ -103,7 +117,21 @@ public record HotKeysCall(ClusterClients clients, Masks masks) implements CallHa
             .limit(BUSIEST)
             .toList(),
         keysAreShown ? cures(report) : List.of(),
-        report.accuracy());
+        report.accuracy(),
+        keysAreShown
+            ? coverage(report.traffic())
+            : Coverage.forbidden("console.masks hides the keys of this topic."));
+  }
+
+  private static Coverage coverage(TopicTraffic traffic) {
+    int missing = traffic.partitions() - traffic.known().size();
+    long unsampled =
+        traffic.known().stream().filter(it -> it.bytesIn() > 0 && it.sampled() == 0).count();
+    return Coverage.failed("No leader has reported " + Counts.of(missing, "partition") + ".")
+        .when(missing > 0)
+        .and(
+            Coverage.cut("The keys of " + Counts.of(unsampled, "partition") + " were not sampled.")
+                .when(unsampled > 0));
   }
 
   private static List<Cure> cures(HotReport report) {

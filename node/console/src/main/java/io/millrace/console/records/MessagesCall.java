@@ -45,19 +45,20 @@ final class MessagesCall implements CallHandler {
     TopicView view = reading.view(call, topic);
     Query query = QueryParser.parse(call.parameter("q"));
     KafkaPrincipal user = call.visitor().principal();
+    String cursor = call.parameter("cursor");
+    Cursor from = cursor == null ? null : Cursor.parse(cursor);
     if ("1".equals(call.parameter("follow"))) {
       try (SearchSlots.Slot slot = tails.take(user);
           TopicReader reader = reading.open(topic);
           Call.Lines lines = call.stream()) {
         new LiveTail(reader, view, query, new Told(lines))
-            .run(() -> lines.isOpen() && slot.isWanted());
+            .run(from, () -> lines.isOpen() && slot.isWanted());
         lines.line(Map.of("end", Map.of("reason", "replaced")));
       }
       return;
     }
     int limit = (int) Parameters.number(call, "limit", FEW, MOST);
-    String cursor = call.parameter("cursor");
-    Cursor from = cursor == null ? null : Cursor.parse(cursor);
+
     try (SearchSlots.Slot slot = searches.take(user);
         TopicReader reader = reading.open(topic)) {
       Places places = Places.of(reader, query, Parameters.bounds(call, reader), from);
@@ -88,7 +89,28 @@ final class MessagesCall implements CallHandler {
   }
 
   /// Findings as lines.
-  private record Told(Call.Lines lines) implements Search.Listener {
+  private static final class Told implements LiveTail.Listener {
+    private final Call.Lines lines;
+    private boolean following;
+
+    Told(Call.Lines lines) {
+      this.lines = lines;
+    }
+
+    @Override
+    public void skipped(long count) throws IOException {
+      lines.line(Map.of("skipped", count));
+    }
+
+    @Override
+    public void position(Cursor cursor) throws IOException {
+      if (!following) {
+        following = true;
+        lines.line(Map.of("following", true));
+      }
+      lines.line(Map.of("position", cursor.toString()));
+    }
+
     @Override
     public void found(RecordRow row) throws IOException {
       lines.line(Map.of("record", row));

@@ -17,10 +17,17 @@ final class Parameters {
   /// `from` and `to`, in ms, `order`, and `at`, the record that a search begins with.
   static Places.Bounds bounds(Call call, TopicReader reader)
       throws CallFailure, IOException, InterruptedException {
-    Long from = time(call, "from");
-    Long to = time(call, "to");
-    Order order = Order.parse(call.parameter("order"));
-    String at = call.parameter("at");
+    return bounds(
+        time(call, "from"),
+        time(call, "to"),
+        Order.parse(call.parameter("order")),
+        call.parameter("at"),
+        reader);
+  }
+
+  static Places.Bounds bounds(
+      @Nullable Long from, @Nullable Long to, Order order, @Nullable String at, TopicReader reader)
+      throws CallFailure, IOException, InterruptedException {
     if (at == null || at.isEmpty()) {
       return new Places.Bounds(from, to, null, 0, order);
     }

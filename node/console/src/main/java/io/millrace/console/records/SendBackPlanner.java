@@ -6,6 +6,8 @@ import io.millrace.admin.plan.Plan;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.admin.records.read.TopicLayout;
 import io.millrace.admin.records.read.TopicReader;
+import io.millrace.admin.records.search.Order;
+import io.millrace.admin.records.search.Places;
 import io.millrace.admin.records.sendback.DeadLetters;
 import io.millrace.admin.records.sendback.Route;
 import io.millrace.admin.records.sendback.RoutePolicy;
@@ -13,9 +15,11 @@ import io.millrace.admin.records.sendback.SendBack;
 import io.millrace.admin.records.sendback.Survey;
 import io.millrace.admin.text.ShellCommand;
 import io.millrace.console.call.DelegatedAction;
+import io.millrace.console.call.Fields;
 import io.millrace.console.call.Planner;
 import io.millrace.console.call.Visitor;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.cache.Cache;
@@ -32,7 +36,7 @@ final class SendBackPlanner implements Planner {
   private static final int MOST_KNOWN = 100;
 
   /// @param filter what was asked, as text
-  private record Question(String from, @Nullable String to, String filter) {}
+  private record Question(String from, @Nullable String to, String filter, Places.Bounds bounds) {}
 
   private record Counted(Survey survey, long atNanos) {}
 
@@ -58,9 +62,8 @@ final class SendBackPlanner implements Planner {
     if (to.equals(from)) {
       throw CallFailure.badRequest("The records are in " + from + " already");
     }
-    var question = new Question(from, to.isEmpty() ? null : to, filter);
-
-    DeadLetters letters = DeadLetters.of(reading.view(from), question.to, filter);
+    var question = new Question(from, to.isEmpty() ? null : to, filter, bounds(from, wish));
+    DeadLetters letters = DeadLetters.of(reading.view(from), question.to, filter, question.bounds);
     Survey survey = survey(question, letters);
     for (Route route : survey.counts().keySet()) {
       require(visitor, from, route.destination());
@@ -74,6 +77,21 @@ final class SendBackPlanner implements Planner {
             null,
             blocked(visitor, letters, survey))
         .with(progress -> run(visitor, letters, survey, progress));
+  }
+
+  /// Those of the view that lists the records.
+  private Places.Bounds bounds(String topic, JsonNode wish)
+      throws CallFailure, InterruptedException {
+    try (TopicReader reader = reading.open(topic)) {
+      return Parameters.bounds(
+          Fields.number(wish, "since", Long.MAX_VALUE),
+          Fields.number(wish, "until", Long.MAX_VALUE),
+          Order.parse(wish.path("order").asText(null)),
+          wish.path("at").asText(null),
+          reader);
+    } catch (IOException e) {
+      throw new CallFailure(503, "The record cannot be read: " + e.getMessage());
+    }
   }
 
   private static Cache<Question, Counted> emptyCache() {
@@ -150,10 +168,11 @@ final class SendBackPlanner implements Planner {
     return survey.total() > 0 ? null : "Nothing is left to send back";
   }
 
-  /// The command line has neither masks nor a schema registry.
+  /// The command line has neither masks nor a schema registry, and cannot begin at a record.
   private boolean selectsLikeTheCommand(DeadLetters letters) {
-    return letters.query().conditions().isEmpty()
-        || (!hasRegistry && letters.view().masks().isNone());
+    return letters.bounds().atPartition() == null
+        && (letters.query().conditions().isEmpty()
+            || (!hasRegistry && letters.view().masks().isNone()));
   }
 
   private static String command(Question question) {
@@ -163,6 +182,12 @@ final class SendBackPlanner implements Planner {
     }
     if (!question.filter.isEmpty()) {
       command.option("--query", question.filter);
+    }
+    if (question.bounds.fromMs() instanceof Long since) {
+      command.option("--since", Instant.ofEpochMilli(since));
+    }
+    if (question.bounds.toMs() instanceof Long until) {
+      command.option("--until", Instant.ofEpochMilli(until));
     }
     return command.flag("--execute").toString();
   }

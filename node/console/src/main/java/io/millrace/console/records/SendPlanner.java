@@ -1,6 +1,7 @@
 package io.millrace.console.records;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.plan.Plan;
@@ -12,6 +13,7 @@ import io.millrace.admin.records.read.TopicReader;
 import io.millrace.admin.text.ShellCommand;
 import io.millrace.admin.text.ShellWords;
 import io.millrace.console.call.DelegatedAction;
+import io.millrace.console.call.Fields;
 import io.millrace.console.call.Planner;
 import io.millrace.console.call.Visitor;
 import io.millrace.console.records.change.EditFilter;
@@ -34,8 +36,11 @@ record SendPlanner(Reading reading) implements Planner {
   private static final int MOST_IN_COMMAND = 8_000;
 
   @Override
-  public PlannedChange plan(Visitor visitor, JsonNode wish)
+  public PlannedChange plan(Visitor visitor, JsonNode typed)
       throws CallFailure, InterruptedException {
+    ObjectNode wish = typed.deepCopy();
+    wish.put("topic", Fields.name(typed, "topic"));
+    wish.put("partition", Fields.number(typed, "partition", Integer.MAX_VALUE));
     ProducerRecord<byte[], byte[]> record = record(visitor, wish);
     String topic = record.topic();
     String from = from(wish);

@@ -8,7 +8,6 @@ import io.millrace.admin.group.LagSnapshot;
 import io.millrace.admin.report.AuditTail;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.LedPartition;
-import io.millrace.admin.report.ReaderPlace;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.report.TrafficReport;
 import io.millrace.console.access.NodeRights;
@@ -49,12 +48,6 @@ public class Reports {
         : read(BrokerReports.PARTITIONS, new BrokerReports.Topics(topics));
   }
 
-  public Map<Integer, List<ReaderPlace>> readers(List<String> topics) throws InterruptedException {
-    return topics.isEmpty()
-        ? Map.of()
-        : read(BrokerReports.FETCH_POSITIONS, new BrokerReports.Topics(topics));
-  }
-
   /// @param groups none for all
   public LagSnapshot lag(List<String> groups) throws InterruptedException {
     return await(
@@ -70,8 +63,10 @@ public class Reports {
   }
 
   /// @param positions up to which each broker's file has been read
-  public Map<Integer, AuditTail> changes(Map<Integer, Long> positions) throws InterruptedException {
-    return read(BrokerReports.AUDIT_CHANGES, AuditTail.Request.of(positions));
+  public ClusterReport<AuditTail> changes(Map<Integer, Long> positions)
+      throws InterruptedException {
+    return await(
+        node.operations().read(NODE, BrokerReports.AUDIT_CHANGES, AuditTail.Request.of(positions)));
   }
 
   private <Q, T> Map<Integer, T> read(Operation<Q, ClusterReport<T>> operation, Q request)

@@ -7,6 +7,7 @@ import io.millrace.admin.config.QuotaWords;
 import io.millrace.admin.text.InvalidInput;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
+import io.millrace.console.call.Coverage;
 import io.millrace.console.call.Visitor;
 import io.millrace.server.NodeView;
 import java.io.IOException;
@@ -41,7 +42,10 @@ public record AccessCall(NodeView node) implements CallHandler {
       @Nullable Rule rule,
       List<User> users,
       List<Rule> rules,
-      List<Quota> quotas) {}
+      List<Quota> quotas,
+      Coverage usersCoverage,
+      Coverage rulesCoverage,
+      Coverage quotasCoverage) {}
 
   record Rule(
       String user,
@@ -90,13 +94,24 @@ public record AccessCall(NodeView node) implements CallHandler {
             : StandardAcl.fromAclBinding(verdict.by().getFirst());
     boolean seesQuotas =
         visitor.may(AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    List<User> users = users(image);
+    List<Rule> rules = rules(acls, text(call, "user"));
+    List<Quota> quotas = seesQuotas ? quotas(image) : List.of();
     call.answer(
         new Access(
             verdict == null ? null : verdict.isAllowed(),
             rule == null ? null : Rule.of(rule),
-            users(image),
-            rules(acls, text(call, "user")),
-            seesQuotas ? quotas(image) : List.of()));
+            first(users),
+            first(rules),
+            first(quotas),
+            Coverage.first(MOST, users.size()),
+            Coverage.first(MOST, rules.size()).and(Coverage.matching(rules.size(), acls.size())),
+            Coverage.first(MOST, quotas.size())
+                .and(Coverage.needs(AclOperation.DESCRIBE_CONFIGS).when(!seesQuotas))));
+  }
+
+  private static <T> List<T> first(List<T> rows) {
+    return rows.stream().limit(MOST).toList();
   }
 
   /// Null if the call lacks a parameter of the check.
@@ -132,7 +147,6 @@ public record AccessCall(NodeView node) implements CallHandler {
     return acls.stream()
         .filter(acl -> acl.principal().contains(user) || acl.principal().equals("User:*"))
         .sorted()
-        .limit(MOST)
         .map(Rule::of)
         .toList();
   }
@@ -150,7 +164,6 @@ public record AccessCall(NodeView node) implements CallHandler {
                         .computeIfAbsent(name, _ -> new ArrayList<>())
                         .add(mechanism.mechanismName())));
     return users.entrySet().stream()
-        .limit(MOST)
         .map(user -> new User(user.getKey(), user.getValue().stream().sorted().toList()))
         .toList();
   }
@@ -171,7 +184,7 @@ public record AccessCall(NodeView node) implements CallHandler {
                             name(entity, ClientQuotaEntity.IP),
                             key,
                             value))));
-    return quotas.stream().limit(MOST).toList();
+    return quotas;
   }
 
   /// Null where the quota is not about it.

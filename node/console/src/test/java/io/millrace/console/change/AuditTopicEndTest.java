@@ -3,6 +3,7 @@ package io.millrace.console.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.client.ClusterClients;
+import io.millrace.console.call.Coverage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,13 @@ class AuditTopicEndTest {
   private static final TopicPartition AUDIT = new TopicPartition("audit", 0);
 
   private final List<String> lines = new ArrayList<>();
-  private final AuditTopicEnd end = new AuditTopicEnd(new AuditClients(), "audit");
+  private final RecentChanges changes = new RecentChanges();
+  private final AuditTopicEnd end = new AuditTopicEnd(new AuditClients(), "audit", changes);
+
+  private List<Change> read() {
+    assertThat(end.read()).isEqualTo(Coverage.COMPLETE);
+    return changes.newestFirst().reversed();
+  }
 
   private void write(String user, String event) {
     lines.add(
@@ -34,11 +41,21 @@ class AuditTopicEndTest {
   void eachLookAddsWhatIsNew() {
     write("alice", "change");
     write("bob", "sign-in");
-    assertThat(end.read()).extracting(Change::who).containsExactly("alice");
+    assertThat(read()).extracting(Change::who).containsExactly("alice");
 
     write("carol", "change");
-    assertThat(end.read()).extracting(Change::who).containsExactly("alice", "carol");
-    assertThat(end.read()).extracting(Change::who).containsExactly("alice", "carol");
+    assertThat(read()).extracting(Change::who).containsExactly("alice", "carol");
+    assertThat(read()).extracting(Change::who).containsExactly("alice", "carol");
+  }
+
+  @Test
+  void signInsHideNoChangeAndADuplicateCountsOnce() {
+    write("alice", "change");
+    write("alice", "change");
+    for (int i = 0; i < 6_000; i++) {
+      write("bob", "sign-in");
+    }
+    assertThat(read()).extracting(Change::who).containsExactly("alice");
   }
 
   /// Consumers of a topic with these lines.

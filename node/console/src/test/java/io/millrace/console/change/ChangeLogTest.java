@@ -11,27 +11,30 @@ class ChangeLogTest {
 
   @Test
   void aChangeIsASentenceWithItsUser() {
-    assertThat(
-            Change.of(
-                "{\"time\":\"2026-12-21T10:00:00Z\",\"node\":1,\"event\":\"change\","
-                    + "\"user\":\"User:alice\",\"address\":\"10.0.0.7\","
-                    + "\"request\":\"CreateTopics\",\"resource\":\"TOPIC\",\"name\":\"orders\","
-                    + "\"what\":\"partitions=3\",\"result\":\"NONE\"}"))
+    var event =
+        ChangeEvent.of(
+            "{\"time\":\"2026-12-21T10:00:00Z\",\"node\":1,\"event\":\"change\","
+                + "\"user\":\"User:alice\",\"address\":\"10.0.0.7\","
+                + "\"request\":\"CreateTopics\",\"resource\":\"TOPIC\",\"name\":\"orders\","
+                + "\"what\":\"partitions=3\",\"result\":\"NONE\"}");
+    assertThat(Change.of(event, event))
         .isEqualTo(
             new Change(
                 1_797_847_200_000L,
                 "alice",
                 "10.0.0.7",
                 "Created topic orders: partitions=3",
+                null,
                 "TOPIC",
                 "orders"));
   }
 
   @Test
   void whatWasRefusedOrIsCutOffIsNoChange() {
-    assertThat(Change.of("{\"event\":\"change\",\"result\":\"TOPIC_ALREADY_EXISTS\"}")).isNull();
-    assertThat(Change.of("{\"event\":\"sign-in\",\"result\":\"NONE\"}")).isNull();
-    assertThat(Change.of("ge\",\"result\":\"NONE\"}")).isNull();
+    assertThat(ChangeEvent.of("{\"event\":\"change\",\"result\":\"TOPIC_ALREADY_EXISTS\"}"))
+        .isNull();
+    assertThat(ChangeEvent.of("{\"event\":\"sign-in\",\"result\":\"NONE\"}")).isNull();
+    assertThat(ChangeEvent.of("ge\",\"result\":\"NONE\"}")).isNull();
   }
 
   @Test

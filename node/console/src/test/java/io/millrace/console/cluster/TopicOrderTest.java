@@ -21,7 +21,7 @@ class TopicOrderTest {
 
   private static GroupRow behind(long ms) {
     return new GroupRow(
-        "billing", "Stable", "classic", List.of(), "1", true, "0", ms, null, null, 1);
+        "billing", "Stable", "classic", List.of(), "1", true, "0", ms, null, null, null, 1);
   }
 
   private List<String> sorted(String by, boolean descending) throws CallFailure {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.millrace.admin.group.LagSnapshot;
 import io.millrace.console.TestNodes;
 import io.millrace.console.access.NodeClients;
+import io.millrace.console.figures.Cluster;
 import io.millrace.console.report.Reports;
 import io.millrace.server.Node;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ class GroupWatchTest {
       member.commitSync(at(2));
       Reports reports = reporting ? new Reports(node.view()) : withoutReports(node);
 
-      assertThat(new GroupWatch(node.view(), clients, reports).views().values())
+      assertThat(watch(node, clients, reports).views().values())
           .extracting(GroupView::row)
           .extracting(GroupRow::id, GroupRow::kind, GroupRow::members, GroupRow::behind)
           .containsExactlyInAnyOrder(
@@ -71,11 +72,11 @@ class GroupWatchTest {
       clients.admin().alterConsumerGroupOffsets(RESTING, at(0)).all().get();
       clients.admin().deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(2))).all().get();
 
-      assertThat(new GroupWatch(node.view(), clients, new Reports(node.view())).views().values())
+      assertThat(watch(node, clients, new Reports(node.view())).views().values())
           .extracting(GroupView::row)
           .singleElement()
           .satisfies(row -> {
-            assertThat(row.reason()).contains("deleted before they were read");
+            assertThat(row.reason()).contains("2 records", "deleted");
             assertThat(row.behindMs()).isLessThan(Duration.ofDays(1).toMillis());
           });
     }
@@ -103,8 +104,7 @@ class GroupWatchTest {
         worker.acknowledge(worker.poll(Duration.ofMinutes(1)).records(ORDERS).get(1));
         worker.commitSync();
 
-        GroupView view =
-            new GroupWatch(node.view(), clients, new Reports(node.view())).views().get("workers");
+        GroupView view = watch(node, clients, new Reports(node.view())).views().get("workers");
         assertThat(view.row())
             .extracting(GroupRow::kind, GroupRow::members, GroupRow::behind)
             .containsExactly("share", 1, "2");
@@ -113,6 +113,10 @@ class GroupWatchTest {
         assertThat(window.holder()).startsWith("offset 0 is locked by member");
       }
     }
+  }
+
+  private static GroupWatch watch(Node node, NodeClients clients, Reports reports) {
+    return new GroupWatch(node.view(), clients, reports, new Cluster(node.view(), reports));
   }
 
   private static Map<TopicPartition, OffsetAndMetadata> at(long offset) {

@@ -176,6 +176,8 @@ public final class AuditLog implements SignInObserver, AutoCloseable {
         .with("resource", change.resource())
         .with("name", change.name())
         .with("what", change.what())
+        .with("unset", change.unset())
+        .with("before", change.before())
         .with("result", change.error().name());
   }
 

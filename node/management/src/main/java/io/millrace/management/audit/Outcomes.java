@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ExpireDelegationTokenResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
@@ -124,6 +125,8 @@ final class Outcomes {
           case AlterShareGroupOffsetsResponseData r -> r.errorCode();
           case DeleteShareGroupOffsetsResponseData r -> r.errorCode();
           case OffsetDeleteResponseData r -> r.errorCode();
+          case OffsetCommitResponseData r ->
+              (short) first(r.topics(), it -> first(it.partitions(), p -> p.errorCode()));
           case RemoveRaftVoterResponseData r -> r.errorCode();
           case RenewDelegationTokenResponseData r -> r.errorCode();
           case UnregisterBrokerResponseData r -> r.errorCode();

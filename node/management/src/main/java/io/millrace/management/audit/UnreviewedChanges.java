@@ -1,8 +1,11 @@
 package io.millrace.management.audit;
 
+import io.millrace.admin.text.Counts;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -21,8 +24,11 @@ import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.UnregisterControllerRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.image.ClientQuotaImage;
+import org.apache.kafka.image.ClientQuotasImage;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the requests that are audited but never reviewed. Omits passwords and tokens.
@@ -42,8 +48,7 @@ public final class UnreviewedChanges {
           each(r.topics(), UnreviewedChanges::topic);
       case CreateAclsRequestData r -> each(r.creations(), UnreviewedChanges::acl);
       case AlterUserScramCredentialsRequestData r -> users(r);
-      case AlterClientQuotasRequestData r when !r.validateOnly() ->
-          each(r.entries(), UnreviewedChanges::quota);
+
       case DeleteAclsRequestData _ -> List.of(AuditedChange.of("ACL", null, null));
       case ExpireDelegationTokenRequestData _ ->
           List.of(AuditedChange.of("DELEGATION_TOKEN", null, "expire"));
@@ -144,14 +149,32 @@ public final class UnreviewedChanges {
     return ScramMechanism.fromType(type).mechanismName();
   }
 
-  private static AuditedChange quota(AlterClientQuotasRequestData.EntryData entry) {
-    return AuditedChange.of(
-        "QUOTA",
-        entry.entity().stream()
-            .map(it -> it.entityType() + "=" + (it.entityName() == null ? "" : it.entityName()))
-            .collect(Collectors.joining(",")),
-        entry.ops().stream()
-            .map(it -> it.remove() ? it.key() : it.key() + "=" + it.value())
-            .collect(Collectors.joining(" ")));
+  /// @param quotas before the change
+  public static AuditedChange quota(
+      AlterClientQuotasRequestData.EntryData entry, ClientQuotasImage quotas) {
+    Map<String, @Nullable String> entity = new HashMap<>();
+    entry.entity().forEach(it -> entity.put(it.entityType(), it.entityName()));
+    Map<String, Double> before =
+        quotas.entities().get(new ClientQuotaEntity(entity)) instanceof ClientQuotaImage known
+            ? known.quotas()
+            : Map.of();
+    return AuditedChange.ofValues(
+            "QUOTA",
+            entry.entity().stream()
+                .map(it -> it.entityType() + "=" + (it.entityName() == null ? "" : it.entityName()))
+                .collect(Collectors.joining(",")),
+            entry.ops().stream()
+                .filter(it -> !it.remove())
+                .map(it -> it.key() + "=" + it.value())
+                .toList(),
+            entry.ops().stream().filter(it -> it.remove()).map(it -> it.key()).toList())
+        .withBefore(
+            entry.ops().stream()
+                .map(it ->
+                    it.key()
+                        + "="
+                        + (before.get(it.key()) instanceof Double value
+                            ? Counts.plain(value)
+                            : "(none)")));
   }
 }

@@ -37,7 +37,7 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /// Serves `application-warnings`. Confined to the management loop.
 public final class ApplicationChecks implements AutoCloseable {
-  private static final int MAX_PER_KIND = 10;
+  private static final int MAX_PER_KIND = ApplicationWarning.MAX_PER_KIND;
   private static final long SAMPLE_INTERVAL_MS = 30_000;
 
   /// More names may not fit a request, which then covers all topics.

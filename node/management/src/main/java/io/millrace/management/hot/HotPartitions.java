@@ -39,9 +39,9 @@ import org.apache.kafka.metadata.PartitionRegistration;
 /// ```
 ///
 /// Whoever asks for a topic gets figures of this moment: all leaders are asked for their bytes,
-/// then those of a topic with a hot partition for the keys of every partition with traffic: a busy
-/// key can be in a quiet partition. A question between brokers is answered from what the asked one
-/// leads, so that no question makes others.
+/// then for the keys of every partition with traffic: a busy key can be in a quiet partition. A
+/// question between brokers is answered from what the asked one leads, so that no question makes
+/// others.
 ///
 /// Any thread. What takes long runs in the lane, one job after the other.
 public final class HotPartitions implements ImageListener {
@@ -205,11 +205,13 @@ public final class HotPartitions implements ImageListener {
     done.run();
   }
 
-  /// Figures of a topic. Where a partition is hot, all partitions come with their keys.
+  /// Figures of a topic, with the keys of its partitions. One key can dominate a topic that has too
+  /// few partitions for a hot one.
   ///
   /// @param onEnd called once, on any thread
   public void ask(String topic, Consumer<TopicTraffic> onEnd) {
-    lane.execute(() -> ask(List.of(topic), found -> onEnd.accept(found.getFirst())));
+    lane.execute(
+        () -> gather(image.get(), Map.of(topic, 1L), found -> found.values().forEach(onEnd)));
   }
 
   /// The traffic of those candidates that have a hot partition.

@@ -89,6 +89,11 @@ public record ConsentCheck(Reviewer reviewer, Authorization authorization) {
         || ClientConsent.isAdminTool(clientId(request));
   }
 
+  /// Whether this is the commit of a consumer, and no reset by a tool or the management API.
+  static boolean isRoutineCommit(Request request, ApiMessage body) {
+    return isConsumerCommit(request, body) && !ClientConsent.isBroker(clientId(request));
+  }
+
   private static boolean isConsumerCommit(Request request, ApiMessage body) {
     return body instanceof OffsetCommitRequestData commit
         && (commit.generationIdOrMemberEpoch() >= 0 || !isFromAdminTool(request));

@@ -14,6 +14,7 @@ import io.millrace.admin.change.Change.SetFeature;
 import io.millrace.admin.change.Change.Trim;
 import io.millrace.admin.change.Resources;
 import io.millrace.admin.change.SettingChange;
+import io.millrace.admin.change.Usage;
 import io.millrace.admin.topic.PartitionOffsets;
 import io.millrace.management.audit.AuditedChange;
 import io.millrace.management.audit.UnreviewedChanges;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -31,6 +31,7 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -72,6 +73,34 @@ final class RequestedChanges {
     return validateOnly ? List.of() : audited;
   }
 
+  /// The changes whose former values only a group coordinator has.
+  List<Change> ofOffsets() {
+    return reviewed.stream()
+        .filter(it -> it instanceof ResetOffsets || it instanceof DeleteOffsets)
+        .toList();
+  }
+
+  /// [#audited] with the former offsets of [#ofOffsets]. Such a request has no other change.
+  List<AuditedChange> audited(Usage usage) {
+    Change change = ofOffsets().getFirst();
+    return List.of(
+        audited
+            .getFirst()
+            .withBefore(
+                Stream.ofNullable(usage.groups().get(change.resource().name()))
+                    .flatMap(group -> group.partitions().stream())
+                    .filter(it ->
+                        it.committed() != null
+                            && affects(change, new TopicPartition(it.topic(), it.partition())))
+                    .map(it -> it.topic() + "-" + it.partition() + "=" + it.committed())));
+  }
+
+  private static boolean affects(Change change, TopicPartition partition) {
+    return (change instanceof ResetOffsets reset && reset.offsets().containsKey(partition))
+        || (change instanceof DeleteOffsets(var _, var topics)
+            && topics.contains(partition.topic()));
+  }
+
   /// Omits invalid parts, which the regular handlers reject.
   List<Change> reviewed() {
     return reviewed;
@@ -94,6 +123,7 @@ final class RequestedChanges {
         validateOnly = r.validateOnly();
         for (var topic : r.topics()) {
           add(new AddPartitions(topic.name(), topic.count()), "partitions=" + topic.count());
+          noteBefore(Stream.of("partitions=" + facts.partitions(topic.name()).size()));
         }
       }
       case AlterConfigsRequestData r -> {
@@ -112,6 +142,10 @@ final class RequestedChanges {
               .filter(it -> it.replicas() != null)
               .forEach(it -> replicas.put(it.partitionIndex(), it.replicas()));
           add(new Reassign(topic.name(), replicas), "replicas");
+          noteBefore(
+              facts.partitions(topic.name()).entrySet().stream()
+                  .filter(it -> replicas.containsKey(it.getKey()))
+                  .map(it -> it.getKey() + "=" + it.getValue().replicas()));
         }
       }
       case UpdateFeaturesRequestData r -> {
@@ -119,6 +153,7 @@ final class RequestedChanges {
         for (var update : r.featureUpdates()) {
           String level = update.feature() + "=" + update.maxVersionLevel();
           audited.add(AuditedChange.of("CLUSTER", null, level));
+          noteBefore(Stream.of(update.feature() + "=" + facts.featureLevel(update.feature())));
           reviewedOnce.put(level, new SetFeature(update.feature(), update.maxVersionLevel()));
         }
       }
@@ -131,6 +166,11 @@ final class RequestedChanges {
           deleteOffsets(r.groupId(), r.topics().stream().map(it -> it.topicName()));
       case OffsetCommitRequestData r -> commit(r);
       case AlterShareGroupOffsetsRequestData r -> resetShareGroup(r);
+      case AlterClientQuotasRequestData r -> {
+        validateOnly = r.validateOnly();
+        r.entries()
+            .forEach(it -> audited.add(UnreviewedChanges.quota(it, facts.image().clientQuotas())));
+      }
       default -> audited.addAll(UnreviewedChanges.asked(body));
     }
   }
@@ -144,6 +184,11 @@ final class RequestedChanges {
     audited.add(AuditedChange.of(resource.type().name(), resource.name(), detail));
   }
 
+  /// Adds the former values to the last change.
+  private void noteBefore(Stream<String> values) {
+    audited.add(audited.removeLast().withBefore(values));
+  }
+
   private void deleteTopic(@Nullable String name, Uuid id) {
     audit(Resources.topic(name == null ? id.toString() : name), null);
     reviewedOnce.computeIfAbsent(topicName(name, id), DeleteTopic::new);
@@ -153,7 +198,6 @@ final class RequestedChanges {
     add(new DeleteOffsets(group, topics.toList()), "offsets");
   }
 
-  /// Not audited, because consumers send the same request.
   private void commit(OffsetCommitRequestData request) {
     Map<TopicPartition, Long> offsets = new TreeMap<>(PartitionOffsets.ORDER);
     for (var topic : request.topics()) {
@@ -162,7 +206,7 @@ final class RequestedChanges {
         offsets.put(new TopicPartition(name, it.partitionIndex()), it.committedOffset());
       }
     }
-    reviewed.add(new ResetOffsets(request.groupId(), offsets));
+    add(new ResetOffsets(request.groupId(), offsets), "offsets " + offsets);
   }
 
   private void resetShareGroup(AlterShareGroupOffsetsRequestData request) {
@@ -172,7 +216,7 @@ final class RequestedChanges {
         offsets.put(new TopicPartition(topic.topicName(), it.partitionIndex()), it.startOffset());
       }
     }
-    add(new ResetOffsets(request.groupId(), offsets), "offsets");
+    add(new ResetOffsets(request.groupId(), offsets), "offsets " + offsets);
   }
 
   private void elect(ElectLeadersRequestData request) {
@@ -192,39 +236,33 @@ final class RequestedChanges {
   }
 
   private void replaceSettings(AlterConfigsRequestData.AlterConfigsResource request) {
-    var entries =
-        request.configs().stream().map(it -> new ConfigEntry(it.name(), it.value())).toList();
     Map<String, String> values = new TreeMap<>();
-    entries.stream()
+    request.configs().stream()
         .filter(it -> it.value() != null)
         .forEach(it -> values.put(it.name(), it.value()));
     ConfigResource resource = resource(request.resourceType(), request.resourceName());
-    configure(Configure.replacing(resource, values, facts), entries);
+    configure(Configure.replacing(resource, values, facts));
   }
 
   private void alterSettings(IncrementalAlterConfigsRequestData.AlterConfigsResource request) {
-    List<ConfigEntry> entries = new ArrayList<>();
+
     List<AlterConfigOp> operations = new ArrayList<>();
     for (var config : request.configs()) {
-      entries.add(new ConfigEntry(config.name(), config.value()));
+
       if (AlterConfigOp.OpType.forId(config.configOperation())
           instanceof AlterConfigOp.OpType type) {
-        operations.add(new AlterConfigOp(entries.getLast(), type));
+        operations.add(new AlterConfigOp(new ConfigEntry(config.name(), config.value()), type));
       }
     }
     ConfigResource resource = resource(request.resourceType(), request.resourceName());
-    configure(SettingChange.resolve(resource, operations, facts), entries);
+    configure(SettingChange.resolve(resource, operations, facts));
   }
 
-  /// The values of a broker's settings may be secrets. Those of an unknown broker affect nothing.
-  private void configure(Configure change, List<ConfigEntry> entries) {
+  /// The settings of an unknown broker affect nothing.
+  private void configure(Configure change) {
     ConfigResource resource = change.resource();
     boolean broker = resource.type() == ConfigResource.Type.BROKER;
-    audit(
-        resource,
-        entries.stream()
-            .map(it -> broker || it.value() == null ? it.name() : it.name() + "=" + it.value())
-            .collect(Collectors.joining(" ")));
+    audited.add(AuditedSettings.of(change, facts));
     if (!broker
         || resource.isDefault()
         || facts.image().cluster().brokers().keySet().stream()

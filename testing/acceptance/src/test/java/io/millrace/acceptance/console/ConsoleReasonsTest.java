@@ -31,31 +31,19 @@ class ConsoleReasonsTest {
   private final ConsoleCalls console = new ConsoleCalls(PORT);
 
   @Test
-  void anOpenTransactionIsToldFromAGroupWithoutMembers() throws Exception {
+  void aGroupThatHasStoppedIsReportedWhileRecordsArrive() throws Exception {
     Clients clients = broker.clients();
     String topic = clients.topic("payments", 1);
     var start = Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(0));
-    Clients.get(clients.admin().alterConsumerGroupOffsets("waits", start).all());
     Clients.get(clients.admin().alterConsumerGroupOffsets("left", start).all());
-    try (Producer<String, String> producer =
-            clients.producer("transactional.id", "slow", "transaction.timeout.ms", 300_000);
-        Consumer<String, String> consumer =
-            clients.consumer("group.id", "waits", "isolation.level", "read_committed")) {
-      producer.initTransactions();
-      producer.beginTransaction();
-      long earlierMs = System.currentTimeMillis() - Duration.ofMinutes(5).toMillis();
-      Clients.get(producer.send(new ProducerRecord<>(topic, 0, earlierMs, "key", "value")));
-      consumer.subscribe(List.of(topic));
-
+    try (Producer<String, String> producer = clients.producer()) {
       Await.untilAsserted(
-          "the console names the transaction",
+          "the console reports the group",
           () -> {
-            consumer.poll(Duration.ofMillis(200));
-            assertThat(group("waits").path("reason").asText()).contains("waits for a transaction");
+            Clients.get(producer.send(new ProducerRecord<>(topic, "key", "value")));
+            assertThat(group("left").path("reason").asText()).contains("no members");
           });
-
       JsonNode left = group("left");
-      assertThat(left.path("reason").asText()).contains("no members");
       assertThat(left.path("state").asText()).isEqualTo("Empty");
       assertThat(left.path("kind").asText()).isEqualTo("classic");
     }

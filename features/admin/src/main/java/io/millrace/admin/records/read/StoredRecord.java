@@ -1,6 +1,9 @@
 package io.millrace.admin.records.read;
 
 import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.record.TimestampType;
 
 /// A record as it lies in a partition.
 ///
@@ -22,6 +25,22 @@ public record StoredRecord(
 
   /// @param name text, in whatever encoding its writer took for UTF-8
   public record Header(String name, StoredBytes value) {}
+
+  /// A record that a consumer has received.
+  public static StoredRecord of(ConsumerRecord<byte[], byte[]> record) {
+    return new StoredRecord(
+        record.partition(),
+        record.offset(),
+        record.timestamp(),
+        record.timestampType() == TimestampType.LOG_APPEND_TIME,
+        false,
+        StoredBytes.of(record.key()),
+        StoredBytes.of(record.value()),
+        Stream.of(record.headers().toArray())
+            .map(it -> new Header(it.key(), StoredBytes.of(it.value())))
+            .toList(),
+        true);
+  }
 
   /// Bytes of key, value and headers.
   public long size() {

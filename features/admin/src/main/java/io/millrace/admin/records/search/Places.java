@@ -45,7 +45,11 @@ public record Places(
       @Nullable Long toMs,
       @Nullable Integer atPartition,
       long atOffset,
-      Order order) {}
+      Order order) {
+    public static Bounds between(@Nullable Long fromMs, @Nullable Long toMs) {
+      return new Bounds(fromMs, toMs, null, 0, Order.OLDEST_FIRST);
+    }
+  }
 
   /// Asks the brokers for offsets; times are looked up in their indexes.
   public static Places of(TopicReader reader, Query query, Bounds bounds, @Nullable Cursor cursor)

@@ -71,6 +71,11 @@ public record Query(
     return lastOffset < end ? lastOffset + 1 : end;
   }
 
+  /// Whether any record of the topic matches, including its partition and offset.
+  public boolean selects(StoredRecord record, TopicView view) {
+    return covers(record) && matches(record, view);
+  }
+
   /// Whether a record in its partitions and offsets holds what it asks for.
   public boolean matches(StoredRecord record, TopicView view) {
     return conditions.isEmpty() || matches(new Candidate(record, view));

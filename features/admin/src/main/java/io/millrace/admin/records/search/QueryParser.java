@@ -8,6 +8,7 @@ import io.millrace.admin.records.value.Content;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -21,17 +22,19 @@ public final class QueryParser {
   private static final int MAX_CHARACTERS = 4_000;
   private static final int MAX_TERMS = 50;
 
-  private static final Pattern OR = Pattern.compile("(?<![^\\s)])OR(?![^\\s(])");
-  private static final Pattern AND = Pattern.compile("AND\\s+(?=\\S)");
+  private static final Pattern OR = Pattern.compile("OR(?![^\\s(])");
+
+  /// At the start or the end of a query, these are words.
+  private static final Pattern INFIX_OR = Pattern.compile("(?i:or|\\|\\|)(?=\\(|\\s+[^\\s)])");
+
+  private static final Pattern AND = Pattern.compile("(?i:and|&&)(?=\\(|\\s+[^\\s)])\\s*");
+  private static final Pattern HEX_KEY = Pattern.compile("\\s*0x((?:\\p{XDigit}{2})++)(?![^\\s)])");
   private static final Pattern FIELD =
       Pattern.compile("([\\p{L}\\p{N}._@$/-]+)\\s*(=?~|[<>=]=?|!=)\\s*");
   private static final Pattern HEADER = Pattern.compile("([^\\s=~\"]+)\\s*(=?~|=)\\s*");
   private static final Pattern RANGE = Pattern.compile("\\s*([\\d,]+)\\s*-\\s*");
 
   private final QueryScanner in;
-
-  /// Without an OR, parentheses are ordinary text.
-  private final boolean hasGroups;
 
   private final Regexes regexes = new Regexes();
   private int terms;
@@ -48,7 +51,6 @@ public final class QueryParser {
 
   private QueryParser(String text) {
     in = new QueryScanner(text);
-    hasGroups = OR.matcher(text).find();
   }
 
   /// @throws CallFailure if the query is invalid or exceeds a limit
@@ -63,19 +65,22 @@ public final class QueryParser {
     List<Query> alternatives = new ArrayList<>();
     var current = new Conjunction();
     while (in.skipBlanks() && !in.closeGroup()) {
-      if (in.match(OR) != null) {
-        alternatives.add(finish(current));
+      if (in.match(OR) != null || (!current.empty && in.match(INFIX_OR) != null)) {
+        alternatives.add(finish(current, true));
         current = new Conjunction();
       } else if (current.empty || in.match(AND) == null) {
         term(current);
       }
     }
-    alternatives.add(finish(current));
+    alternatives.add(finish(current, !alternatives.isEmpty()));
     return Query.anyOf(alternatives);
   }
 
-  private Query finish(Conjunction all) throws CallFailure {
-    if (all.empty && hasGroups) {
+  private Query finish(Conjunction all, boolean besideOr) throws CallFailure {
+    if (all.empty && !besideOr && terms > 0) {
+      throw CallFailure.badRequest("Parentheses need a condition. Use quotes to search for them");
+    }
+    if (all.empty && besideOr) {
       throw CallFailure.badRequest(
           "OR needs a condition on each side. Use \"OR\" to search for the word");
     }
@@ -87,11 +92,10 @@ public final class QueryParser {
       throw CallFailure.badRequest("A search has at most " + MAX_TERMS + " conditions");
     }
     all.empty = false;
-    if (hasGroups && in.openGroup()) {
+    if (in.openGroup()) {
       all.conditions.add(new Condition.AnyOf(List.of(alternatives())));
     } else if (in.skip("key:")) {
-      all.key = argument();
-      all.conditions.add(new Condition.Key(shownAs(all.key)));
+      key(all);
     } else if (in.skip("p:")) {
       all.partitions.add(
           (int) number(argument(), 9, "p: takes the number of a partition, such as p:3"));
@@ -102,6 +106,19 @@ public final class QueryParser {
       all.lastOffset = Math.min(all.lastOffset, last);
     } else {
       all.conditions.add(in.skip("h:") ? header() : fieldOrText());
+    }
+  }
+
+  /// `0x00ff` finds these bytes, and also that text.
+  private void key(Conjunction all) {
+    if (in.match(HEX_KEY) instanceof Matcher hex) {
+      byte[] bytes = HexFormat.of().parseHex(hex.group(1));
+      all.conditions.add(
+          new Condition.Key(
+              shownAs("0x" + hex.group(1)).or(key -> Arrays.equals(key.bytes(), bytes))));
+    } else {
+      all.key = argument();
+      all.conditions.add(new Condition.Key(shownAs(all.key)));
     }
   }
 

@@ -4,16 +4,15 @@ import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.records.read.Reach;
 import io.millrace.admin.records.read.StoredRecord;
 import io.millrace.admin.records.read.TopicReader;
+import io.millrace.admin.records.search.Places;
 import io.millrace.admin.records.search.Query;
 import io.millrace.admin.records.search.QueryParser;
 import io.millrace.admin.records.view.TopicView;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
@@ -25,16 +24,20 @@ import org.jspecify.annotations.Nullable;
 /// @param to a topic for all of them; null for where each came from
 /// @param group whose offsets tell how far they went back already
 /// @param query which of them go at all
-public record DeadLetters(TopicView view, @Nullable String to, String group, Query query) {
+/// @param bounds the time range of those records
+public record DeadLetters(
+    TopicView view, @Nullable String to, String group, Query query, Places.Bounds bounds) {
+  /// Begins the name of each group that stores progress.
+  public static final String GROUP_PREFIX = "millrace-send-back.";
 
   /// Records that match another search are remembered apart, since offsets cannot tell them.
   ///
   /// @param search chooses some of the records; empty for all
-  public static DeadLetters of(TopicView from, @Nullable String to, String search)
-      throws CallFailure {
+  public static DeadLetters of(
+      TopicView from, @Nullable String to, String search, Places.Bounds bounds) throws CallFailure {
     Query query = QueryParser.parse(search);
     String apart = search.isEmpty() ? "" : "." + Integer.toHexString(search.hashCode());
-    return new DeadLetters(from, to, "millrace-send-back." + from.topic() + apart, query);
+    return new DeadLetters(from, to, GROUP_PREFIX + from.topic() + apart, query, bounds);
   }
 
   /// The dead-letter topic.
@@ -43,8 +46,8 @@ public record DeadLetters(TopicView view, @Nullable String to, String group, Que
   }
 
   /// Whether a record of the [#open] ranges goes back.
-  boolean include(StoredRecord record) {
-    return !record.aborted() && query.matches(record, view);
+  boolean include(StoredRecord record, SentOffsets sent) {
+    return !record.aborted() && !sent.contains(record.offset()) && query.matches(record, view);
   }
 
   /// As much of a record as [#include] and [#destination] look at.
@@ -82,30 +85,27 @@ public record DeadLetters(TopicView view, @Nullable String to, String group, Que
         : null;
   }
 
-  /// The ranges that did not go back yet.
-  Map<Integer, TopicReader.Range> open(Admin admin, TopicReader reader)
+  /// The ranges that a search with the same query and bounds reads, from their first unsent
+  /// offsets.
+  Map<Integer, TopicReader.Range> open(TopicReader reader, Map<Integer, SentOffsets> sent)
       throws CallFailure, InterruptedException {
-    List<Integer> partitions = query.partitionsOf(reader.layout().partitions());
-    Map<Integer, Long> starts = reader.offsets(partitions, OffsetSpec.earliest());
-    Map<Integer, Long> ends = reader.offsets(partitions, OffsetSpec.latest());
-    Map<Integer, Long> sent = sent(admin);
     Map<Integer, TopicReader.Range> open = new HashMap<>();
-    for (int partition : partitions) {
-      Long end = ends.get(partition);
-      if (end == null) {
-        throw CallFailure.unanswered(from(), partition);
-      }
-      long start = Math.max(starts.getOrDefault(partition, 0L), query.firstOffset());
-      long next = Math.max(start, sent.getOrDefault(partition, 0L));
-      if (next < query.until(end)) {
-        open.put(partition, new TopicReader.Range(partition, next, query.until(end)));
+    for (TopicReader.Range range : Places.of(reader, query, bounds, null).ranges(from())) {
+      long next = sent.getOrDefault(range.partition(), SentOffsets.NONE).next(range.from());
+      if (next < range.until()) {
+        open.put(range.partition(), new TopicReader.Range(range.partition(), next, range.until()));
       }
     }
     return open;
   }
 
-  /// The offsets up to which they went back.
-  Map<Integer, Long> sent(Admin admin) throws CallFailure, InterruptedException {
+  /// Whether nothing before the [#open] ranges is left to send.
+  boolean beginsAtStart() {
+    return bounds.fromMs() == null;
+  }
+
+  /// The offsets that went back, by partition.
+  Map<Integer, SentOffsets> sent(Admin admin) throws CallFailure, InterruptedException {
     try {
       Map<TopicPartition, OffsetAndMetadata> offsets =
           admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
@@ -113,7 +113,7 @@ public record DeadLetters(TopicView view, @Nullable String to, String group, Que
           .filter(entry -> entry.getKey().topic().equals(from()) && entry.getValue() != null)
           .collect(
               Collectors.toMap(
-                  entry -> entry.getKey().partition(), entry -> entry.getValue().offset()));
+                  entry -> entry.getKey().partition(), entry -> SentOffsets.of(entry.getValue())));
     } catch (ExecutionException e) {
       throw new CallFailure(
           503, "Cannot determine which records were already sent back: " + e.getCause());

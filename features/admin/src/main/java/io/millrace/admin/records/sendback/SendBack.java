@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -77,18 +76,25 @@ public final class SendBack {
       ConsumerGroupMetadata group = group();
       producer.initTransactions();
       // Only now is the last transaction of whoever was at it before over.
-      Map<Integer, Long> before = letters.sent(clients.admin());
+      Map<Integer, SentOffsets> before = letters.sent(clients.admin());
       long total =
           plan.ranges().values().stream().mapToLong(range -> range.until() - range.from()).sum();
       long done = 0;
       for (TopicReader.Range range : plan.ranges().values()) {
-        long next = Math.max(range.from(), before.getOrDefault(range.partition(), 0L));
+        SentOffsets offsets = before.getOrDefault(range.partition(), SentOffsets.NONE);
+        long next = offsets.next(range.from());
         done += next - range.from();
         while (next < range.until()) {
           progress.tell(done, total);
           long until = Math.min(range.until(), next + RECORDS);
-          transaction(
-              producer, group, reader, plan, new TopicReader.Range(range.partition(), next, until));
+          offsets =
+              transaction(
+                  producer,
+                  group,
+                  reader,
+                  plan,
+                  new TopicReader.Range(range.partition(), next, until),
+                  offsets);
           done += until - next;
           next = until;
         }
@@ -112,13 +118,16 @@ public final class SendBack {
     }
   }
 
-  private void transaction(
+  /// @return `before` with this step
+  private SentOffsets transaction(
       Producer<byte[], byte[]> producer,
       ConsumerGroupMetadata group,
       TopicReader reader,
       Survey plan,
-      TopicReader.Range step)
+      TopicReader.Range step,
+      SentOffsets before)
       throws CallFailure, IOException, InterruptedException {
+    SentOffsets after = before.with(letters.beginsAtStart() ? 0 : step.from(), step.until());
     producer.beginTransaction();
     boolean committed = false;
     long[] count = {0};
@@ -127,20 +136,18 @@ public final class SendBack {
           step,
           Reach.WHOLE,
           record -> {
-            if (letters.include(record)) {
+            if (letters.include(record, before)) {
               Origin to = plannedDestination(record, plan);
               producer.send(copy(originals.resolve(record, to.topic()), to));
               count[0]++;
             }
           });
       producer.sendOffsetsToTransaction(
-          Map.of(
-              new TopicPartition(letters.from(), step.partition()),
-              new OffsetAndMetadata(step.until())),
-          group);
+          Map.of(new TopicPartition(letters.from(), step.partition()), after.toCommit()), group);
       producer.commitTransaction();
       committed = true;
       sent += count[0];
+      return after;
     } finally {
       if (!committed) {
         abort(producer);

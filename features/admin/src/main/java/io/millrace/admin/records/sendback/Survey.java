@@ -39,8 +39,9 @@ public record Survey(
   public static Survey of(
       DeadLetters letters, Admin admin, TopicReader reader, BooleanSupplier proceed)
       throws CallFailure, IOException, InterruptedException {
-    Map<Integer, TopicReader.Range> open = letters.open(admin, reader);
-    boolean resumes = letters.sent(admin).keySet().containsAll(open.keySet());
+    Map<Integer, SentOffsets> sent = letters.sent(admin);
+    Map<Integer, TopicReader.Range> open = letters.open(reader, sent);
+    boolean resumes = sent.keySet().containsAll(open.keySet());
     Map<Route, Long> counts = new TreeMap<>(Route.ORDER);
     long[] homeless = {0};
     int steps = 0;
@@ -55,7 +56,8 @@ public record Survey(
             step,
             letters.reach(),
             record -> {
-              if (letters.include(record)) {
+              if (letters.include(
+                  record, sent.getOrDefault(record.partition(), SentOffsets.NONE))) {
                 Route route = letters.route(record);
                 if (route == null) {
                   homeless[0]++;

@@ -79,6 +79,15 @@ public record Content(
 
   /// Visits the scalar fields, if there are any.
   public void fields(Fields to) {
+    walk(to, false);
+  }
+
+  /// The same, but an array is one field, whose text is its JSON.
+  public void columns(Fields to) {
+    walk(to, true);
+  }
+
+  private void walk(Fields to, boolean wholeArrays) {
     if (json == null) {
       return;
     }
@@ -86,6 +95,10 @@ public record Content(
       for (JsonToken token = walk.next(); token != null; token = walk.next()) {
         if (token.isStructEnd()) {
           walk.leave();
+        } else if (wholeArrays && token == JsonToken.START_ARRAY) {
+          if (to.field(walk.path(), walk.json())) {
+            return;
+          }
         } else if (token.isStructStart()) {
           walk.enter();
         } else if (to.field(walk.path(), walk.text())) {

@@ -2,11 +2,13 @@ package io.millrace.admin.records.value;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +98,24 @@ final class JsonWalk implements AutoCloseable {
   /// A string without its quotes, a number as it is written.
   String text() throws IOException {
     return parser.getText();
+  }
+
+  /// Passes over the current object or list, and returns it as JSON.
+  String json() throws IOException {
+    var text = new StringWriter();
+    try (JsonGenerator out = FACTORY.createGenerator(text)) {
+      int open = 0;
+      do {
+        JsonToken token = parser.currentToken();
+        open += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+        if (token.isNumeric()) {
+          out.writeNumber(parser.getText());
+        } else {
+          out.copyCurrentEvent(parser);
+        }
+      } while (open > 0 && parser.nextToken() != null);
+    }
+    return text.toString();
   }
 
   void skip() throws IOException {

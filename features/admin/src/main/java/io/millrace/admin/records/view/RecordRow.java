@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param offset text, since a browser rounds large numbers
 /// @param timeOf `producer` or `broker`
+/// @param keyQuery the search for its key; null if the key is null, masked or too long
 /// @param transaction `aborted` or `open`; null for a record that all consumers get
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RecordRow(
@@ -17,6 +18,7 @@ public record RecordRow(
     long time,
     String timeOf,
     Shown key,
+    @Nullable String keyQuery,
     Shown value,
     List<Header> headers,
     long size,

@@ -55,12 +55,14 @@ public record TopicView(String topic, Values values, TopicMasks masks, @Nullable
 
   private RecordRow row(
       StoredRecord record, boolean lines, int most, int headers, @Nullable String transaction) {
+    Content key = key(record);
     return new RecordRow(
         record.partition(),
         Long.toString(record.offset()),
         record.timestamp(),
         record.brokerTime() ? "broker" : "producer",
-        key(record).show(lines, most),
+        key.show(lines, most),
+        key.original() ? KeyQuery.of(key.bytes()) : null,
         value(record).show(lines, most),
         headers(record, lines, most, headers),
         record.size(),

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.records.read.StoredBytes;
 import io.millrace.admin.records.read.StoredRecord;
+import io.millrace.admin.records.view.KeyQuery;
 import io.millrace.admin.records.view.TopicView;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +60,11 @@ class QueryParserTest {
         "(city~^(Bern|Z.rich)$) OR boston",
         "/NEW y\\w+/i",
         "key~^new",
+        "(york)",
+        "(city=Zürich AND id>60)",
+        "((id>60) and(city=Zürich))",
+        "boston or york && id>5",
+        "key:0x6e657720796f726b",
         "h:trace ~ /^\\df/"
       })
   void findsWhatIsThere(String text) throws CallFailure {
@@ -78,7 +85,9 @@ class QueryParserTest {
         "(york OR boston) id<5",
         "p:2 york OR o:18 york",
         "\"boston OR york\"",
-        "(york)",
+        "\"(york)\"",
+        "(york and boston)",
+        "key:0x6e6577",
         "/NEW/",
         "\"/new/\"",
         "key~^york"
@@ -94,6 +103,8 @@ class QueryParserTest {
             "p:x",
             "o:1,2",
             "a OR",
+            "()",
+            "a ()",
             "OR a",
             "/(/",
             "a~((a{999}){999}){999}",
@@ -105,6 +116,36 @@ class QueryParserTest {
             "x".repeat(5_000))) {
       assertThatThrownBy(() -> QueryParser.parse(text)).as(text).isInstanceOf(CallFailure.class);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        " ",
+        "a b ",
+        "\"",
+        "a\\",
+        "\"a\" b",
+        "OR",
+        "(a)",
+        "0x00",
+        "\u0000\u00ff",
+        "\u00ff",
+        "a\nb",
+        "{\"a\": 1}"
+      })
+  void theQueryOfAKeyFindsThatKey(String bytes) throws CallFailure {
+    byte[] key = bytes.getBytes(StandardCharsets.ISO_8859_1);
+    var record =
+        new StoredRecord(
+            0, 0, 0, false, false, StoredBytes.of(key), StoredBytes.NULL, List.of(), true);
+    String query = KeyQuery.of(key);
+
+    assertThat(QueryParser.parse(query).matches(record, TopicView.plain("orders")))
+        .as(query)
+        .isTrue();
+    assertThat(finds(query)).isFalse();
   }
 
   @Test

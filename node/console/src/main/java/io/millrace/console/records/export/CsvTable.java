@@ -16,8 +16,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// A table for spreadsheets. Fields of JSON become columns, those that the first records have. A
-/// value that does not fit into them stands whole in the last column.
+/// A table for spreadsheets. Fields of JSON become columns, those that the first records have. An
+/// array is one cell. A value that has further fields also stands whole in the last column.
 public final class CsvTable implements RecordFile {
 
   /// So many records decide on the columns.
@@ -26,8 +26,9 @@ public final class CsvTable implements RecordFile {
   private static final int MOST_WAITING_BYTES = 4 << 20;
   private static final int MOST_COLUMNS = 100;
 
-  /// @param fields none where the value has no fields, or a list
-  private record Row(List<String> place, Map<String, String> fields, String value) {}
+  /// @param complete whether the fields hold all of the value
+  private record Row(
+      List<String> place, Map<String, String> fields, boolean complete, String value) {}
 
   private final TopicView view;
   private final OutputStream out;
@@ -66,13 +67,13 @@ public final class CsvTable implements RecordFile {
     Content value = view.value(record);
 
     Map<String, String> fields = new LinkedHashMap<>();
-    boolean[] twice = {false};
-    value.fields((path, text) -> {
-      twice[0] = path.isEmpty() || fields.put(path, text) != null;
-      return twice[0] || fields.size() > MOST_COLUMNS;
+    boolean[] lacking = {false};
+    value.columns((path, text) -> {
+      boolean full = fields.size() == MOST_COLUMNS;
+      lacking[0] |= full || path.isEmpty() || fields.putIfAbsent(path, text) != null;
+      return full;
     });
-    boolean fits = !twice[0] && !fields.isEmpty() && fields.size() <= MOST_COLUMNS;
-    return new Row(place, fits ? fields : Map.of(), text(value));
+    return new Row(place, fields, !lacking[0] && !fields.isEmpty(), text(value));
   }
 
   private String headers(StoredRecord record) {
@@ -94,12 +95,18 @@ public final class CsvTable implements RecordFile {
   private void begin() throws IOException {
     begun = true;
     for (Row row : waiting) {
-      if (columns.size() + row.fields.size() <= MOST_COLUMNS) {
-        columns.addAll(row.fields.keySet());
-      }
+      row.fields.keySet().stream()
+          .takeWhile(_ -> columns.size() < MOST_COLUMNS)
+          .forEach(columns::add);
     }
     List<String> names = new ArrayList<>(List.of("partition", "offset", "time", "key", "headers"));
-    names.addAll(columns);
+    for (String column : columns) {
+      String name = column;
+      while (name.equals("value") || names.contains(name)) {
+        name = "value." + name;
+      }
+      names.add(name);
+    }
     names.add("value");
     // Without this mark, spreadsheets take UTF-8 for something else.
     out.write("\ufeff".getBytes(StandardCharsets.UTF_8));
@@ -111,10 +118,10 @@ public final class CsvTable implements RecordFile {
   }
 
   private void write(Row row) throws IOException {
-    boolean fits = !row.fields.isEmpty() && columns.containsAll(row.fields.keySet());
+    boolean fits = row.complete && columns.containsAll(row.fields.keySet());
     List<String> cells = new ArrayList<>(row.place);
     for (String column : columns) {
-      cells.add(fits ? row.fields.getOrDefault(column, "") : "");
+      cells.add(row.fields.getOrDefault(column, ""));
     }
     cells.add(fits ? "" : row.value);
     write(cells);
