@@ -54,7 +54,7 @@ public final class HotKeyScenes {
     assertThat(scene.keys()).containsExactly("hot", "rare");
 
     scene.write(1, "other", 9);
-    assertThat(scene.keys()).isEmpty();
+    assertThat(scene.keys()).containsExactly("hot", "other", "rare");
   }
 
   private void enterNextHalf() {
