@@ -1,65 +1,56 @@
 /** The search field of every page: topics, groups, settings, and keys as they stand in records. */
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { go, ownLink } from './route';
-import type { Hit } from './server/answers';
-import { call } from './server/call';
+import { Answer, Listing } from './parts/states';
+import { go, ownLink, to } from './route';
+import type { Coverage, Hit } from './server/answers';
+import { usePolled } from './server/query';
 import { plain } from './words/plain';
+
+const TYPING_MS = 80;
 
 export function Find() {
   const [typed, setTyped] = useState('');
-  const [found, setFound] = useState<{ of: string; hits: Hit[] }>({ of: '', hits: [] });
+  const [q, setQ] = useState('');
   const [on, setOn] = useState(0);
   const [focused, setFocused] = useState(false);
+  /** Whether Enter came before the response. */
   const entered = useRef(false);
   const field = useRef<HTMLInputElement>(null);
+  const open = focused && q !== '' && typed.trim() !== '';
+  const found = usePolled<{ hits: Hit[]; coverage: Coverage }>(open ? to('find', { q }) : null, { everyMs: 0, keepPrevious: open });
+  const hits = found.data?.hits ?? [];
+  const current = q === typed.trim() && !found.previous && found.data !== undefined;
 
   const leave = (hit: Hit) => {
     const where = ownLink(hit.where);
     setTyped('');
-    setFound({ of: '', hits: [] });
     field.current!.blur();
     if (where) go(where);
     scrollTo(0, 0);
   };
 
   useEffect(() => {
-    const wanted = typed.trim();
-    entered.current = false;
-    if (!wanted) return setFound({ of: '', hits: [] });
-    const stop = new AbortController();
-    const timer = setTimeout(async () => {
-      try {
-        const answer = await call(`find?q=${encodeURIComponent(wanted)}`, { signal: stop.signal });
-        const { hits } = (await answer.json()) as { hits: Hit[] };
-        // Enter came before the answer.
-        if (entered.current && hits[0]) leave(hits[0]);
-        else setFound({ of: wanted, hits });
-        setOn(0);
-      } catch {
-        if (!stop.signal.aborted) setFound({ of: wanted, hits: [] });
-      }
-    }, 80);
-    return () => {
-      clearTimeout(timer);
-      stop.abort();
-    };
+    const timer = setTimeout(() => setQ(typed.trim()), TYPING_MS);
+    return () => clearTimeout(timer);
   }, [typed]);
 
+  useEffect(() => {
+    if (current && entered.current && hits[0]) leave(hits[0]);
+  }, [current]);
+
   const onKeyDown = (event: KeyboardEvent) => {
-    const { hits, of } = found;
     if (event.key === 'ArrowDown') setOn(Math.min(on + 1, hits.length - 1));
     else if (event.key === 'ArrowUp') setOn(Math.max(on - 1, 0));
     else if (event.key === 'Escape') {
       setTyped('');
       field.current!.blur();
     } else if (event.key === 'Enter') {
-      if (of !== typed.trim()) entered.current = true;
+      if (!current) entered.current = true;
       else if (hits[on]) leave(hits[on]);
     } else return;
     event.preventDefault();
   };
 
-  const open = focused && found.of !== '';
   return (
     <div class="find" role="search">
       <input
@@ -71,32 +62,45 @@ export function Find() {
         role="combobox"
         aria-expanded={open}
         aria-controls="hits"
-        aria-activedescendant={open && found.hits[on] ? `hit-${on}` : undefined}
+        aria-activedescendant={open && hits[on] ? `hit-${on}` : undefined}
         autocomplete="off"
         spellcheck={false}
         onFocus={() => setFocused(true)}
         onBlur={() => setFocused(false)}
-        onInput={(event) => setTyped(event.currentTarget.value)}
+        onInput={(event) => {
+          entered.current = false;
+          setOn(0);
+          setTyped(event.currentTarget.value);
+        }}
         onKeyDown={onKeyDown}
       />
       <kbd>/</kbd>
-      <div id="hits" class="hits" role="listbox" aria-label="Search results" hidden={!open}>
-        {found.hits.map((hit, i) => (
-          <div
-            key={hit.where}
-            id={`hit-${i}`}
-            role="option"
-            aria-selected={i === on}
-            onPointerDown={(event) => {
-              event.preventDefault();
-              leave(hit);
-            }}
-          >
-            <span>{plain(hit.name)}</span>
-            <span class="soft">{hit.kind}</span>
-          </div>
-        ))}
-        {open && found.hits.length === 0 && <div class="soft">No matches.</div>}
+      <div id="hits" class="hits" hidden={!open}>
+        {open && (
+          <Answer of={found}>
+            {({ coverage }) => (
+              <Listing coverage={coverage} count={hits.length} none={current && 'No matches.'}>
+                <div role="listbox" aria-label="Search results">
+                  {hits.map((hit, i) => (
+                    <div
+                      key={hit.where}
+                      id={`hit-${i}`}
+                      role="option"
+                      aria-selected={i === on}
+                      onPointerDown={(event) => {
+                        event.preventDefault();
+                        leave(hit);
+                      }}
+                    >
+                      <span>{plain(hit.name)}</span>
+                      <span class="soft">{hit.kind}</span>
+                    </div>
+                  ))}
+                </div>
+              </Listing>
+            )}
+          </Answer>
+        )}
       </div>
     </div>
   );

@@ -5,10 +5,13 @@ import { helpOpen } from './keys';
 import { Page } from './pages/page';
 import { SignIn } from './pages/sign-in';
 import { Say } from './parts/marks';
+import { OutcomeScope } from './parts/outcome';
 import { Loading } from './parts/states';
 import { usePlace } from './route';
-import { answeredAt, post, setToken, signedOut } from './server/call';
-import { loadSession, nodeNow, session, sessionError } from './session';
+import type { Session } from './server/answers';
+import { answeredAt, RETRY_MS } from './server/call';
+import { QueryScope } from './server/query';
+import { currentSession, loadSession, nodeNow, signInState, signOut } from './session';
 import { useStore } from './store';
 import { switchTheme } from './theme';
 import { plain } from './words/plain';
@@ -26,55 +29,82 @@ const PAGES = [
   ['changes', 'Changes'],
 ] as const;
 
-const STALE_MS = 10_000;
+/** Longer than the slowest poll, which is every 10 s. */
+const STALE_MS = 12_000;
 
 export function Frame() {
-  const { path } = usePlace();
-  const who = useStore(session);
-  const out = useStore(signedOut);
-  const failure = useStore(sessionError);
-  const age = useAge();
-  const stale = who !== undefined && age > 0;
+  const state = useStore(signInState);
+  // Redraws every time on the page.
+  useStore(localTime);
   return (
     <>
       <a class="skip" href="#main">
         Skip to content
       </a>
-      <header class="top">
-        <a class="name" href="/">
-          <svg viewBox="0 0 15 14" aria-hidden="true">
-            <path d="M0 6.5V3q3.7-4 7.5 0T15 3v3.5z" />
-            <path d="M0 7.5V12q3.7-4 7.5 0t7.5 0V7.5z" />
-          </svg>
-          Millrace
-          {who && <span class="where">{plain(who.cluster.name)}</span>}
-          {who?.readOnly && <span class="where">read-only</span>}
-        </a>
-        {!out && (
-          <>
-            <nav aria-label="Pages">
-              {PAGES.map(([at, title]) => (
-                <a key={at} href={`/${at}`} aria-current={(path[0] ?? '') === at ? 'page' : undefined}>
-                  {title}
-                </a>
-              ))}
-            </nav>
-            <Find />
-            <Clock />
-          </>
-        )}
-      </header>
-      <main id="main" tabIndex={-1} class={stale ? 'stale' : undefined}>
-        {stale && !out && (
-          <p class="note" role="status">
-            <Say level="warn">No response for {duration(age)}.</Say> Showing data from {clock(nodeNow() - age)}. Retrying…
-          </p>
-        )}
-        {out ? <SignIn /> : who ? <Page /> : failure ? <Unreached message={failure} /> : <Loading />}
-      </main>
+      {state.is === 'signed-in' ? (
+        <QueryScope key={state.key}>
+          <Header who={state.session} />
+          <OutcomeScope>
+            <Main />
+          </OutcomeScope>
+        </QueryScope>
+      ) : (
+        <>
+          <Header />
+          <main id="main" tabIndex={-1}>
+            {state.is === 'signed-out' && <SignIn method={state.method} rejectedToken={state.rejectedToken} />}
+            {state.is === 'unreachable' && <Unreached attempt={state} />}
+            {state.is === 'loading' && <Loading />}
+          </main>
+        </>
+      )}
       <Foot />
       <Help />
     </>
+  );
+}
+
+function Header({ who }: { who?: Session }) {
+  const { path } = usePlace();
+  return (
+    <header class="top">
+      <a class="name" href="/">
+        <svg viewBox="0 0 15 14" aria-hidden="true">
+          <path d="M0 6.5V3q3.7-4 7.5 0T15 3v3.5z" />
+          <path d="M0 7.5V12q3.7-4 7.5 0t7.5 0V7.5z" />
+        </svg>
+        Millrace
+        {who && <span class="where">{plain(who.cluster.name)}</span>}
+        {who?.readOnly && <span class="where">read-only</span>}
+      </a>
+      {who && (
+        <>
+          <nav aria-label="Pages">
+            {PAGES.map(([at, title]) => (
+              <a key={at} href={`/${at}`} aria-current={(path[0] ?? '') === at ? 'page' : undefined}>
+                {title}
+              </a>
+            ))}
+          </nav>
+          <Find />
+          <Clock />
+        </>
+      )}
+    </header>
+  );
+}
+
+function Main() {
+  const age = useAge();
+  return (
+    <main id="main" tabIndex={-1} class={age ? 'stale' : undefined}>
+      {age > 0 && (
+        <p class="note" role="status">
+          <Say level="warn">No response for {duration(age)}.</Say> Showing data from {clock(nodeNow() - age)}. Retrying…
+        </p>
+      )}
+      <Page />
+    </main>
   );
 }
 
@@ -98,16 +128,16 @@ function useAge(): number {
   return age;
 }
 
-function Unreached({ message }: { message: string }) {
+function Unreached({ attempt }: { attempt: { message: string } }) {
   useEffect(() => {
-    const timer = setInterval(loadSession, 3000);
-    return () => clearInterval(timer);
-  }, []);
+    const timer = setTimeout(loadSession, RETRY_MS);
+    return () => clearTimeout(timer);
+  }, [attempt]);
   return (
     <>
       <h1>This node is not responding.</h1>
       <p>
-        <Say level="bad">{message}</Say> Retrying…
+        <Say level="bad">{attempt.message}</Say> Retrying…
       </p>
     </>
   );
@@ -124,13 +154,7 @@ function Clock() {
 }
 
 function Foot() {
-  const who = useStore(session);
-  const leave = async () => {
-    await post('session/end', {});
-    setToken('');
-    session.set(undefined);
-    await loadSession();
-  };
+  const who = currentSession();
   return (
     <footer>
       {who && (
@@ -140,7 +164,7 @@ function Foot() {
       )}
       {who?.user && <span>Signed in as {plain(who.user)}</span>}
       {who && who.signIn !== 'none' && who.signIn !== 'token' && (
-        <button class="text" onClick={leave}>
+        <button class="text" onClick={signOut}>
           Sign out
         </button>
       )}

@@ -9,17 +9,15 @@ import { listenToKeys } from './keys';
 import { returnFromProvider } from './openid';
 import { followLinks } from './route';
 import { takeToken } from './server/call';
-import { loadSession } from './session';
+import { loadSession, onSignedIn, watchSession } from './session';
 import { applyTheme } from './theme';
 
 applyTheme();
 takeToken();
 // Opening the printed link from the sign-in page changes only the fragment.
-addEventListener('hashchange', () => {
-  takeToken();
-  void loadSession();
-});
+addEventListener('hashchange', () => takeToken() && void loadSession());
+watchSession();
 followLinks();
 listenToKeys();
-void returnFromProvider().then(loadSession);
+void returnFromProvider().then((signedIn) => (signedIn ? onSignedIn() : loadSession()));
 render(<Frame />, document.body);

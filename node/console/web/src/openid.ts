@@ -21,17 +21,18 @@ export async function goToProvider(): Promise<void> {
   }
 }
 
-/** Gives the provider's code to the node, where this page was opened with one. */
-export async function returnFromProvider(): Promise<void> {
-  if (location.pathname !== '/signed-in') return;
+/** Gives the provider's code to the node, where this page was opened with one. Returns whether the node accepted it. */
+export async function returnFromProvider(): Promise<boolean> {
+  if (location.pathname !== '/signed-in') return false;
   const query = new URLSearchParams(location.search);
   go(ownLink(sessionStorage.getItem(ASKED_FOR) ?? undefined) ?? '/', true);
+  sessionStorage.removeItem(ASKED_FOR);
   const code = query.get('code');
   if (code) {
-    await post('session', { openid: { code, state: query.get('state') } }).catch(tell);
-  } else {
-    // Anybody can write a link to this page, so only a code word of it is shown.
-    const word = query.get('error')?.match(/^[a-z_]{1,40}$/);
-    tell(`The identity provider has refused the sign-in${word ? `: ${word[0]}` : ''}`);
+    return Boolean(await post('session', { openid: { code, state: query.get('state') } }).catch(tell));
   }
+  // Anybody can write a link to this page, so only a code word of it is shown.
+  const word = query.get('error')?.match(/^[a-z_]{1,40}$/);
+  tell(`The identity provider has refused the sign-in${word ? `: ${word[0]}` : ''}`);
+  return false;
 }

@@ -44,6 +44,9 @@ export function withQuery(changes: Record<string, string | null | undefined>): s
   return location.pathname + question(query);
 }
 
+/** Removes a dialog from the address and from the history, so that going back does not open it again. */
+export const closeDialog = (): void => go(withQuery({ do: null, key: null, topic: null, partition: null }), true);
+
 /** A path with parameters; those without a value are left out. */
 export function to(path: string, parameters: Record<string, string | number | null | undefined> = {}): string {
   const query = new URLSearchParams();
@@ -57,6 +60,8 @@ const question = (query: URLSearchParams) => (query.size ? `?${query}` : '');
 
 export const toTopic = (name: string, tab = 'messages', query: Record<string, string | undefined> = {}) =>
   to(`/topics/${encodeURIComponent(name)}/${tab}`, query);
+/** Opens a record, and lists the records from there on. */
+export const toRecord = (topic: string, at: string) => toTopic(topic, 'messages', { start: at, order: 'oldest', at });
 export const toGroup = (id: string) => to('/groups', { g: id });
 
 /** A link that the node gave, if it leads to a page of this console. */
@@ -80,6 +85,7 @@ export function followLinks(): void {
     if (event.defaultPrevented || event.button || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
     const link = (event.target as Element).closest?.('a');
     if (!link || link.target || link.hasAttribute('download') || link.origin !== location.origin) return;
+    if (link.hash) return;
     event.preventDefault();
     const leavesPage = link.pathname !== location.pathname;
     go(link.pathname + link.search);

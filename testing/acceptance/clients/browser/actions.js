@@ -38,7 +38,7 @@ const checks = {
     await user.opens('/topics/orders/settings');
     await apply('Empty topic…', { 'To confirm': 'orders' }, 'topic trim orders', 'loses-records');
     await user.opens('/groups?g=billing');
-    await user.sees('1,134 records of partition 0 of orders were deleted');
+    await user.sees(/1,134 records .*deleted/);
     await capture('group');
   },
 

@@ -14,7 +14,7 @@ export const PAGES = [
   '/groups?g=delay-alerts',
   '/brokers',
   '/links',
-  '/brokers?settings=default&filter=retention',
+  '/brokers?settings=default&q=retention',
   '/access',
   '/changes',
 ];
@@ -22,7 +22,7 @@ export const PAGES = [
 export async function shown(user, path) {
   await user.opens(path);
   await user.page.locator('h1').waitFor();
-  await user.page.locator('.loading').waitFor({ state: 'detached' });
+  await user.page.waitForFunction(() => !document.querySelector('.loading'));
 }
 
 export async function canBeReadByAll(user) {

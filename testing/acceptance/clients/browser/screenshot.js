@@ -1,28 +1,13 @@
 // Takes the README's picture of the console, from a temporary node with the acceptance tests' flights.
 // Usage: npm run screenshot [-- PORT]
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
+import { DevNode } from './dev-node.ts';
 import { User } from './user.js';
 
 const root = execFileSync('git', ['rev-parse', '--show-toplevel'], { cwd: import.meta.dirname, encoding: 'utf8' }).trim();
-const launcher = join(root, 'millrace');
 const flights = join(import.meta.dirname, '../../src/test/resources/flights-20k.json');
 const [port = '29092'] = process.argv.slice(2);
-
-function millrace(...args) {
-  execFileSync(launcher, [...args, '-b', `127.0.0.1:${port}`], { stdio: 'inherit' });
-}
-
-async function consoleLink(node) {
-  for await (const line of createInterface(node.stdout)) {
-    if (line.startsWith('Console: ')) return new URL(line.slice('Console: '.length));
-  }
-  throw new Error('The node did not start');
-}
 
 async function takeScreenshot(link) {
   const user = await User.at(link.origin, { viewport: { width: 1360, height: 700 }, timezoneId: 'UTC' });
@@ -39,16 +24,12 @@ async function takeScreenshot(link) {
   }
 }
 
-const directory = mkdtempSync(join(tmpdir(), 'millrace-screenshot-'));
-const node = spawn(launcher, ['dev', '--dir', directory, '--port', port], { stdio: ['ignore', 'pipe', 'inherit'] });
-const exited = once(node, 'exit');
+const node = new DevNode(join(root, 'millrace'), port);
 try {
-  const link = await consoleLink(node);
-  millrace('topic', 'create', 'flights', '--partitions', '6');
-  millrace('produce', 'flights', '-f', flights, '--key-field', 'origin');
+  const link = await node.start();
+  node.run(['topic', 'create', 'flights', '--partitions', '6']);
+  node.run(['produce', 'flights', '-f', flights, '--key-field', 'origin']);
   await takeScreenshot(link);
 } finally {
-  node.kill();
-  await exited;
-  rmSync(directory, { recursive: true });
+  await node.remove();
 }

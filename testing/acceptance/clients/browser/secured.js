@@ -48,18 +48,51 @@ const checks = {
     }
   },
 
-  'a consumer that is stuck at another broker has a reason': async () => {
+  'a consumer that is behind at another broker has a time lag': async () => {
     await user.opens('/groups?g=billing');
-    await user.sees('It reads partition 0 of orders, but does not commit');
+    await user.sees(/^1\d min$/, '.offsets');
+    await user.sees('consumer-billing', '.members');
+  },
+
+  'nothing of a user outlives the sign-out, in any tab': async () => {
+    const other = await user.page.context().newPage();
+    await other.goto(`${base}/topics/orders/messages?q=key:first`);
+    await other.getByText('poison').waitFor();
+    await user.opens('/changes');
+    await user.sees('log.retention.ms');
+    await user.click('Topics');
+    await user.click('orders');
+    await user.click(user.page.locator('.records tr.row').first());
+    await user.sees('CreateTime');
+
+    await user.page.route('**/api/**', (route) => route.abort());
+    await user.click('Sign out');
+    await user.sees('This node is not responding.');
+    assert.doesNotMatch(await user.page.content(), /orders/);
+    await other.getByRole('button', { name: 'Sign in with OpenID' }).waitFor();
+    await other.close();
+    await user.page.unrouteAll();
+
+    // From now on the node responds only to the sign-in, so that any row would come from the page's memory.
+    await user.page.route(/\/api\/(?!session)/, () => {});
+    await user.click('Use a password');
+    await user.page.getByLabel('User').fill('bob');
+    for (const password of ['wrong', 'of-bob']) {
+      await user.page.getByLabel('Password').fill(password);
+      await user.presses('Enter');
+      await (password === 'wrong' ? user.page.getByRole('alert').waitFor() : user.sees('Signed in as bob', 'footer'));
+    }
+    for (const page of ['Topics', 'Changes']) {
+      await user.click(page);
+      await user.page.getByRole('heading', { name: page }).waitFor();
+      assert.doesNotMatch(await user.page.content(), /orders|log\.retention/);
+    }
+    await user.page.unrouteAll({ behavior: 'ignoreErrors' });
   },
 
   'a user with a password sees what the ACLs allow': async () => {
-    await user.click('Sign out');
-    await user.click('Use a password');
-    await user.page.getByLabel('User').fill('bob');
-    await user.page.getByLabel('Password').fill('of-bob');
-    await user.presses('Enter');
-    await user.sees('Signed in as bob', 'footer');
+    await user.opens('/changes');
+    await user.sees('Not permitted.');
     await user.opens('/topics');
     await user.sees('news');
     assert.doesNotMatch(await user.text(), /orders/);

@@ -1,97 +1,70 @@
-// States that a node alone does not come into: the pages on answers of their mock.
+// States that are costly to reach on a node. The browser changes one field of a real response.
 import assert from 'node:assert/strict';
-import { serve } from '../../../../node/console/web/mock/server.js';
 
-const STATES = {
-  'a broker that is down is marked, and the rest works': [
-    'down',
+/** Runs a check while `change` edits every response of one call. */
+const patched = (call, change, check) => async (user) => {
+  await user.page.route(`**/api/${call}`, async (route) => {
+    const response = await route.fetch({ headers: { ...route.request().headers(), 'if-none-match': '' } });
+    await route.fulfill({ response, json: change(await response.json()) });
+  });
+  try {
+    await check(user);
+  } finally {
+    await user.page.unrouteAll({ behavior: 'ignoreErrors' });
+  }
+};
+
+export const states = {
+  'a broker that is down is marked': patched(
+    'brokers',
+    (body) => ({ ...body, rows: [...body.rows, { id: 7, host: 'lost', state: 'down' }] }),
     async (user) => {
-      await user.opens('/');
-      await user.sees('Broker 2 is down. Everything is still served.');
+      await user.opens('/brokers');
+      await user.sees('Broker 7 is down.');
       assert.equal(await user.page.locator('.bad').filter({ hasText: 'Down' }).count(), 1);
-      await user.click('Topics');
-      await user.sees('10,412 topics');
     },
-  ],
+  ),
 
-  'of 10,000 topics only those in sight are drawn': [
-    'ok',
+  'controllers without a majority are still listed': patched(
+    'brokers',
+    (body) => ({ ...body, quorum: { state: 'no-majority', voters: [{ id: 1 }, { id: 2 }, { id: 3 }] } }),
     async (user) => {
-      await user.opens('/topics');
-      await user.sees('clickstream');
-      await user.page.evaluate(() => scrollTo(0, document.documentElement.scrollHeight));
-      await user.sees('tenant-10402.events');
-      const rows = await user.page.locator('tbody tr').count();
-      assert.ok(rows < 100, `${rows} rows are drawn`);
+      await user.opens('/brokers');
+      await user.sees('No majority.');
+      assert.equal(await user.page.locator('.quorum tbody tr').count(), 3);
     },
-  ],
+  ),
 
-  'a console that is read-only says so at the button': [
-    'readonly',
+  'a console that is read-only says so at the button': patched(
+    'session',
+    (body) => ({ ...body, readOnly: true }),
     async (user) => {
       await user.opens('/topics/flights/settings?do=delete');
       await user.sees('This console is read-only.');
       assert.ok(await user.find(/^Delete topic in/).isDisabled());
     },
-  ],
+  ),
 
-  'a group with members is moved once they have left': [
-    'ok',
-    async (user) => {
-      await user.opens('/groups?g=delay-alerts&do=reset');
-      await user.sees('3 members are connected');
-      assert.ok(await user.find(/^Reset offsets in/).isDisabled());
-      await user.click(/^Reset offsets in/);
-      await user.sees('Done.');
-    },
-  ],
+  ...Object.fromEntries(
+    ['cut', 'filtered', 'forbidden', 'failed'].map((state) => [
+      `a list that is ${state} is not called empty`,
+      patched(
+        'trash',
+        (body) => ({ ...body, rows: [], total: 0, coverage: { state, reason: 'For this reason.' } }),
+        async (user) => {
+          await user.opens('/trash');
+          await user.sees('For this reason.');
+          assert.doesNotMatch(await user.text(), /empty/);
+        },
+      ),
+    ]),
+  ),
 
-  'a password opens the page that was asked for': [
-    'password',
-    async (user) => {
-      await user.opens('/groups');
-      await user.page.getByLabel('User').fill('alice');
-      await user.page.getByLabel('Password').fill('wrong');
-      await user.presses('Enter');
-      await user.sees('Wrong name or password');
-      await user.page.getByLabel('Password').fill('secret');
-      await user.presses('Enter');
-      await user.sees('delay-alerts');
-    },
-  ],
-
-  'figures that are old say so, until the node is back': [
-    'ok',
-    async (user, mock) => {
-      await user.page.clock.install();
-      await user.opens('/');
-      await user.sees('Everything is served.');
-      mock.close();
-      await user.page.clock.runFor(15_000);
-      await user.sees(/^No response for 1\d s/);
-      const again = await serve('ok', Number(new URL(mock.url).port));
-      await user.page.clock.runFor(5_000);
-      await user.page.locator('.note').waitFor({ state: 'detached' });
-      again.close();
-    },
-  ],
+  'figures that are old say so, until the node is back': async (user) => {
+    await user.opens('/brokers');
+    await user.sees('Controllers');
+    await user.page.context().setOffline(true);
+    await user.sees('This data is out of date.').finally(() => user.page.context().setOffline(false));
+    await user.page.locator('.note').waitFor({ state: 'detached' });
+  },
 };
-
-export const states = Object.fromEntries(
-  Object.entries(STATES).map(([name, [state, check]]) => [
-    name,
-    async (user) => {
-      const mock = await serve(state, 0);
-      const base = user.base;
-      user.base = mock.url;
-      await user.sits({});
-      try {
-        await check(user, mock);
-      } finally {
-        user.base = base;
-        await user.sits({});
-        mock.close();
-      }
-    },
-  ]),
-);

@@ -3,8 +3,8 @@ import { useState } from 'preact/hooks';
 import { Heading, RowAction, type Dialogs } from './section';
 import { SelectField, TextField } from '../parts/fields';
 import { ChangeDialog } from '../parts/plan';
-import { Empty } from '../parts/states';
-import type { Rule } from '../server/answers';
+import { Listing } from '../parts/states';
+import type { Coverage, Rule } from '../server/answers';
 import { plain } from '../words/plain';
 
 export const OPERATIONS = [
@@ -30,13 +30,13 @@ export function describe(rule: Rule): string {
   return `${rule.allow ? 'allow' : 'deny'} ${plain(rule.user)} ${words(rule.operation)} on ${resource(rule)}${from}`;
 }
 
-export function Acls({ rules, open, close }: { rules: Rule[] } & Dialogs) {
+export function Acls({ rules, coverage, open, close }: { rules: Rule[]; coverage: Coverage } & Dialogs) {
   const remove = (rule: Rule) =>
     open(<ChangeDialog title="Delete an ACL" verb="Delete ACL" ask={{ kind: 'delete-acl', ...rule }} close={close} />);
   return (
     <>
       <Heading title="ACLs" action="Add ACL" run={() => open(<AddAcl close={close} />)} />
-      {rules.length ? (
+      <Listing coverage={coverage} count={rules.length} none="No ACLs.">
         <div class="scroll">
           <table>
             <thead>
@@ -51,11 +51,11 @@ export function Acls({ rules, open, close }: { rules: Rule[] } & Dialogs) {
             <tbody>
               {rules.map((rule) => (
                 <tr key={JSON.stringify(rule)}>
-                  <td>{plain(rule.user)}</td>
-                  <td class="nowrap">
+                  <td class="name-cell">{plain(rule.user)}</td>
+                  <td>
                     {rule.allow ? 'allow' : <b>deny</b>} {words(rule.operation)}
                   </td>
-                  <td>{resource(rule)}</td>
+                  <td class="name-cell">{resource(rule)}</td>
                   <td class="wide-only soft">{rule.host === '*' ? 'any' : plain(rule.host)}</td>
                   <td class="n">
                     <RowAction label="Delete" of={describe(rule)} run={() => remove(rule)} />
@@ -65,9 +65,7 @@ export function Acls({ rules, open, close }: { rules: Rule[] } & Dialogs) {
             </tbody>
           </table>
         </div>
-      ) : (
-        <Empty>No ACLs.</Empty>
-      )}
+      </Listing>
     </>
   );
 }
@@ -83,7 +81,7 @@ function AddAcl({ close }: { close: () => void }) {
   const named = type !== 'CLUSTER';
   const ask = { kind: 'add-acl', user, allow: permission === 'ALLOW', operation, type, name, pattern, host: host || '*' };
   return (
-    <ChangeDialog title="Add an ACL" verb="Add ACL" ask={user && (name || !named) ? ask : null} close={close}>
+    <ChangeDialog title="Add an ACL" verb="Add ACL" ask={!user.trim() ? 'Enter a principal.' : named && !name.trim() ? 'Enter a resource name.' : ask} close={close}>
       <div class="fields">
         <TextField label="Principal" hint="alice, or * for all" value={user} set={setUser} />
         <SelectField label="Permission" options={['ALLOW', 'DENY']} value={permission} set={setPermission} />
@@ -91,7 +89,7 @@ function AddAcl({ close }: { close: () => void }) {
       </div>
       <div class="fields">
         <SelectField label="Resource type" options={TYPES} value={type} set={setType} />
-        {named && <TextField label="Resource name" hint="orders, or * for all" value={name} set={setName} />}
+        {named && <TextField label="Resource name" hint="orders, orders.* or *" value={name} set={setName} />}
         {named && <SelectField label="Pattern" options={['literal', 'prefixed']} value={pattern} set={setPattern} />}
         <TextField label="Host" hint="any" value={host} set={setHost} />
       </div>

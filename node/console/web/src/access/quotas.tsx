@@ -3,8 +3,8 @@ import { useState } from 'preact/hooks';
 import { Heading, RowAction, type Dialogs } from './section';
 import { SelectField, TextField } from '../parts/fields';
 import { ChangeDialog } from '../parts/plan';
-import { Empty } from '../parts/states';
-import type { Access } from '../server/answers';
+import { Listing } from '../parts/states';
+import type { Access, Coverage } from '../server/answers';
 import { count } from '../words/numbers';
 import { plain } from '../words/plain';
 
@@ -17,23 +17,23 @@ const NAME_HINT = 'a name, or default';
 const owner = ({ user, client, address }: Quota) =>
   plain([user && `user ${user}`, client && `client ${client}`, address && `IP ${address}`].filter(Boolean).join(', '));
 
-export function Quotas({ quotas, open, close }: { quotas: Quota[] } & Dialogs) {
+export function Quotas({ quotas, coverage, open, close }: { quotas: Quota[]; coverage: Coverage } & Dialogs) {
   const edit = (quota?: Quota) => open(<QuotaDialog existing={quota} close={close} />);
   const remove = ({ entity, key }: Quota) =>
     open(<ChangeDialog title="Delete a quota" verb="Delete quota" ask={{ kind: 'set-quota', entity, key, value: null }} close={close} />);
   return (
     <section>
       <Heading title="Quotas" action="Add quota" run={() => edit()} />
-      {quotas.length ? (
+      <Listing coverage={coverage} count={quotas.length} none="No quotas.">
         <div class="scroll">
           <table>
             <tbody>
               {quotas.map((quota, i) => (
                 <tr key={i}>
-                  <td>{owner(quota)}</td>
-                  <td class="soft mono">{plain(quota.key)}</td>
+                  <td class="name-cell">{owner(quota)}</td>
+                  <td class="soft mono name-cell">{plain(quota.key)}</td>
                   <td class="n">{count(quota.value)}</td>
-                  <td class="n">
+                  <td class="n row-actions">
                     {quota.entity && <RowAction label="Edit" of={`quota of ${owner(quota)}`} run={() => edit(quota)} />}
                     {quota.entity && <RowAction label="Delete" of={`quota of ${owner(quota)}`} run={() => remove(quota)} />}
                   </td>
@@ -42,9 +42,7 @@ export function Quotas({ quotas, open, close }: { quotas: Quota[] } & Dialogs) {
             </tbody>
           </table>
         </div>
-      ) : (
-        <Empty>No quotas.</Empty>
-      )}
+      </Listing>
     </section>
   );
 }
@@ -56,12 +54,12 @@ function QuotaDialog({ existing, close }: { existing?: Quota; close: () => void 
   const [ip, setIp] = useState('');
   const [value, setValue] = useState(String(existing?.value ?? ''));
   const names = Object.entries(key === PER_IP ? { ip } : { user, client });
-  const entity = existing?.entity ?? names.filter(([, name]) => name).flat();
+  const entity = existing?.entity ?? names.filter(([, name]) => name.trim()).flat();
   return (
     <ChangeDialog
       title={existing ? `Quota of ${owner(existing)}` : 'Add a quota'}
       verb="Set quota"
-      ask={entity.length && value ? { kind: 'set-quota', entity, key, value } : null}
+      ask={!value.trim() ? 'Enter a limit.' : !entity.length ? 'Enter a name or an address.' : { kind: 'set-quota', entity, key, value }}
       close={close}
     >
       <div class="fields">

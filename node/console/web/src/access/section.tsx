@@ -1,7 +1,7 @@
 /** The parts that the ACL, user and quota lists share. */
 import type { ComponentChildren } from 'preact';
 
-/** Shows a dialog. The page reloads its lists when the dialog closes. */
+/** Shows a dialog. */
 export interface Dialogs {
   open: (dialog: ComponentChildren) => void;
   close: () => void;

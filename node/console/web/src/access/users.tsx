@@ -3,31 +3,31 @@ import { useState } from 'preact/hooks';
 import { Heading, RowAction, type Dialogs } from './section';
 import { SelectField, TextField } from '../parts/fields';
 import { ChangeDialog } from '../parts/plan';
-import { Empty } from '../parts/states';
+import { Listing } from '../parts/states';
 import { withQuery } from '../route';
-import type { Access } from '../server/answers';
+import type { Access, Coverage } from '../server/answers';
 import { plain } from '../words/plain';
 
 const MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256'];
 
-export function Users({ users, open, close }: { users: Access['users'] } & Dialogs) {
+export function Users({ users, coverage, open, close }: { users: Access['users']; coverage: Coverage } & Dialogs) {
   const edit = (user?: string) => open(<UserDialog existing={user} close={close} />);
   const remove = (user: string) =>
     open(<ChangeDialog title="Delete a user" verb="Delete user" ask={{ kind: 'delete-user', user: `User:${user}` }} close={close} />);
   return (
     <section>
       <Heading title="Users" action="Add user" run={() => edit()} />
-      {users.length ? (
+      <Listing coverage={coverage} count={users.length} none="No SCRAM users.">
         <div class="scroll">
           <table>
             <tbody>
               {users.map(({ name, signIn }) => (
                 <tr key={name}>
-                  <td>
+                  <td class="name-cell">
                     <a href={withQuery({ user: name })}>{plain(name)}</a>
                   </td>
                   <td class="soft wide-only">{signIn?.join(', ')}</td>
-                  <td class="n">
+                  <td class="n row-actions">
                     <RowAction label="Change password" of={`of ${plain(name)}`} run={() => edit(name)} />
                     <RowAction label="Delete" of={`user ${plain(name)}`} run={() => remove(name)} />
                   </td>
@@ -36,9 +36,7 @@ export function Users({ users, open, close }: { users: Access['users'] } & Dialo
             </tbody>
           </table>
         </div>
-      ) : (
-        <Empty>No SCRAM users.</Empty>
-      )}
+      </Listing>
     </section>
   );
 }
@@ -53,7 +51,7 @@ function UserDialog({ existing, close }: { existing?: string; close: () => void 
     <ChangeDialog
       title={existing ? `Change the password of ${plain(existing)}` : 'Add a user'}
       verb={existing ? 'Change password' : 'Add user'}
-      ask={user && password && password === repeated ? ask : null}
+      ask={!user.trim() ? 'Enter a user name.' : !password || password !== repeated ? 'Enter the same password twice.' : ask}
       close={close}
     >
       {!existing && (

@@ -4,7 +4,7 @@ import { Command } from '../parts/copy';
 import { Say } from '../parts/marks';
 import { Answer } from '../parts/states';
 import { to } from '../route';
-import { usePolled } from '../server/poll';
+import { usePolled } from '../server/query';
 import { many } from '../words/numbers';
 import { plain } from '../words/plain';
 import { rpo } from './rpo';
@@ -35,7 +35,7 @@ export function FailoverPlan({ link }: { link: string }) {
 
 function Answers({ link }: { link: string }) {
   return (
-    <Answer of={usePolled<Plan>(to('links', { failover: link }), 10_000)}>
+    <Answer of={usePolled<Plan>(to('links', { failover: link }), { everyMs: 10_000 })}>
       {({ assessment, warnings, command }) => (
         <>
           <dl class="failover">

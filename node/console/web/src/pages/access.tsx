@@ -7,7 +7,7 @@ import { Users } from '../access/users';
 import { Answer } from '../parts/states';
 import { go, to, usePlace, withQuery } from '../route';
 import type { Access as Figures } from '../server/answers';
-import { usePolled } from '../server/poll';
+import { usePolled } from '../server/query';
 
 export function Access() {
   const { query } = usePlace();
@@ -15,12 +15,9 @@ export function Access() {
   const operation = query.get('operation') ?? 'READ';
   const type = query.get('type') ?? 'TOPIC';
   const set = (change: Record<string, string>) => go(withQuery(change), true);
-  const answer = usePolled<Figures>(to('access', { user, operation, type, name }), 5000);
+  const answer = usePolled<Figures>(to('access', { user, operation, type, name }), { everyMs: 5000, keepPrevious: true });
   const [dialog, open] = useState<ComponentChildren>(null);
-  const close = () => {
-    open(null);
-    answer.again();
-  };
+  const close = () => open(null);
   return (
     <>
       <h1>Access control</h1>
@@ -47,16 +44,16 @@ export function Access() {
       <Answer of={answer}>
         {(access) => (
           <>
-            <div role="status">{user && access.allowed !== undefined && <Verdict access={access} />}</div>
+            <div role="status">{user && !answer.previous && access.allowed !== undefined && <Verdict access={access} />}</div>
             <datalist id="users">
               {access.users.map((known) => (
                 <option key={known.name} value={known.name} />
               ))}
             </datalist>
-            <Acls rules={access.rules} open={open} close={close} />
+            <Acls rules={access.rules} coverage={access.rulesCoverage} open={open} close={close} />
             <div class="two">
-              <Users users={access.users} open={open} close={close} />
-              <Quotas quotas={access.quotas} open={open} close={close} />
+              <Users users={access.users} coverage={access.usersCoverage} open={open} close={close} />
+              <Quotas quotas={access.quotas} coverage={access.quotasCoverage} open={open} close={close} />
             </div>
           </>
         )}

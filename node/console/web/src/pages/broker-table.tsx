@@ -9,7 +9,7 @@ import { duration } from '../words/time';
 export function BrokerTable({ brokers, short }: { brokers: Broker[]; short?: boolean }) {
   return (
     <div class="scroll" tabIndex={0}>
-      <table>
+      <table class="brokers">
         <thead>
           <tr>
             <th>Broker</th>
@@ -97,7 +97,7 @@ function Disks({ disks, short }: { disks: Disk[]; short?: boolean }) {
       {shown.map((disk) => (
         <div key={disk.dir}>
           <Bar share={fullness(disk)} />
-          {percent(fullness(disk))} {!short && <span class="soft mono">{plain(disk.dir)}</span>}
+          {percent(fullness(disk))} {!short && <span class="soft mono path">{plain(disk.dir)}</span>}
           {disk.fullIn !== undefined && disk.fullIn < 30 * DAY_MS && (
             <div>
               <Say level="warn">full in {duration(disk.fullIn)}</Say>

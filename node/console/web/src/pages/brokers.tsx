@@ -2,58 +2,64 @@
 import { BrokerTable } from './broker-table';
 import { Command } from '../parts/copy';
 import { Say } from '../parts/marks';
-import { Answer } from '../parts/states';
+import { Answer, Listing } from '../parts/states';
 import type { Broker, Brokers as Figures } from '../server/answers';
-import { usePolled } from '../server/poll';
+import { usePolled } from '../server/query';
 import { digits, many } from '../words/numbers';
 
 export function Brokers() {
   return (
     <Answer of={usePolled<Figures>('brokers')}>
-      {({ rows, quorum }) => (
+      {({ rows, quorum, coverage }) => (
         <>
-          <h1>{headline(rows)}</h1>
+          <h1>{headline({ rows, quorum, coverage })}</h1>
           <div class="line heading">
             <h2>Brokers</h2>
             <a class="button right" href="/brokers?settings=default">
               Cluster-wide settings
             </a>
           </div>
-          <BrokerTable brokers={rows} />
+          <Listing coverage={coverage} count={rows.length} none="No broker has registered.">
+            <BrokerTable brokers={rows} />
+          </Listing>
           {rows.length > 1 && <Moves brokers={rows} />}
-          {quorum && (
-            <>
-              <h2>Controllers</h2>
-              {quorum.leader === undefined || quorum.leader < 0 ? (
-                <p>
-                  <Say level="bad">No majority.</Say> Topics, settings and access cannot be changed until more controllers are
-                  back.
-                </p>
-              ) : (
-                <table class="quorum">
-                  <thead>
-                    <tr>
-                      <th>Node</th>
-                      <th class="n">Lag</th>
-                      <th class="grow" />
-                    </tr>
-                  </thead>
-                  <tbody>
-                    {quorum.voters.map((voter) => (
-                      <tr key={voter.id}>
-                        <td>{voter.id}</td>
-                        <td class="n">{Number(voter.behind ?? 0) ? digits(voter.behind) : '–'}</td>
-                        <td class="soft">{voter.id === quorum.leader && 'active'}</td>
-                      </tr>
-                    ))}
-                  </tbody>
-                </table>
-              )}
-            </>
-          )}
+          {quorum && <Controllers quorum={quorum} />}
         </>
       )}
     </Answer>
+  );
+}
+
+function Controllers({ quorum: { state, reason, leader, voters } }: { quorum: NonNullable<Figures['quorum']> }) {
+  return (
+    <>
+      <h2>Controllers</h2>
+      {state === 'no-majority' && (
+        <p>
+          <Say level="bad">No majority.</Say> Topics, settings and access cannot be changed until more controllers are back.
+        </p>
+      )}
+      <Listing coverage={{ state: state === 'unknown' ? 'failed' : 'complete', reason }} count={voters.length}>
+        <table class="quorum">
+          <thead>
+            <tr>
+              <th>Node</th>
+              <th class="n">Lag</th>
+              <th class="grow" />
+            </tr>
+          </thead>
+          <tbody>
+            {voters.map((voter) => (
+              <tr key={voter.id}>
+                <td>{voter.id}</td>
+                <td class="n">{voter.behind === undefined ? 'unknown' : digits(voter.behind)}</td>
+                <td class="soft">{voter.id === leader && 'active'}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </Listing>
+    </>
   );
 }
 
@@ -72,8 +78,11 @@ function Moves({ brokers }: { brokers: Broker[] }) {
 
 const isGone = (broker: Broker) => broker.state === 'down' || broker.state === 'fenced';
 
-function headline(brokers: Broker[]): string {
+function headline({ rows: brokers, quorum, coverage }: Figures): string {
+  if (quorum?.state === 'no-majority') return 'The controllers have no majority.';
   const down = brokers.filter(isGone);
+  if (!down.length && coverage.state === 'failed') return 'The state of some brokers is unknown.';
+  if (!down.length && brokers.some((broker) => broker.state === 'stopping')) return 'A broker is stopping.';
   if (!down.length) return brokers.length === 1 ? 'The broker is up.' : `All ${many(brokers.length, 'broker')} are up.`;
   return `${down.length === 1 ? `Broker ${down[0]!.id} is` : `Brokers ${down.map((broker) => broker.id).join(', ')} are`} down.`;
 }

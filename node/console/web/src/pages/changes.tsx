@@ -1,19 +1,18 @@
-/** Who changed what, from where, and the command that undoes it. */
+/** Who changed what, from where, and the former value. */
 import { ChangeRows } from './change-rows';
 import { Answer } from '../parts/states';
 import { go, to, usePlace, withQuery } from '../route';
-import type { Change } from '../server/answers';
-import { usePolled } from '../server/poll';
+import type { Changes as Found } from '../server/answers';
+import { usePolled } from '../server/query';
 
-const PAGE = 200;
-
-export function Changes() {
+/** @param topic limits the list to the changes of this topic */
+export function Changes({ topic }: { topic?: string }) {
   const { query } = usePlace();
   const before = query.get('before');
-  const answer = usePolled<{ rows: Change[] }>(to('changes', { q: query.get('q'), before }), 5000);
+  const answer = usePolled<Found>(to('changes', { topic, q: query.get('q'), before }), { everyMs: 5000, keepPrevious: true });
   return (
     <>
-      <h1>Changes</h1>
+      {!topic && <h1>Changes</h1>}
       <div class="line">
         <input
           type="search"
@@ -27,12 +26,12 @@ export function Changes() {
         {before && <a href={withQuery({ before: null })}>Show newest</a>}
       </div>
       <Answer of={answer}>
-        {({ rows }) => (
+        {({ rows, coverage, next }) => (
           <>
-            <ChangeRows changes={rows} />
-            {rows.length >= PAGE && (
+            <ChangeRows changes={rows} coverage={coverage} />
+            {next !== undefined && (
               <p>
-                <a href={withQuery({ before: String(rows[rows.length - 1]!.at) })}>Show older</a>
+                <a href={withQuery({ before: String(next) })}>Show older</a>
               </p>
             )}
           </>

@@ -1,7 +1,8 @@
 /** The applications, as in `millrace client list`. */
-import { Answer, Empty } from '../parts/states';
+import { Answer, Listing } from '../parts/states';
 import { go, to, usePlace, withQuery } from '../route';
-import { usePolled } from '../server/poll';
+import type { Coverage } from '../server/answers';
+import { usePolled } from '../server/query';
 import { count, percent, size } from '../words/numbers';
 import { plain } from '../words/plain';
 
@@ -31,7 +32,7 @@ export function Clients() {
   const { query } = usePlace();
   const q = query.get('q');
   const sort = query.get('sort') ?? 'time';
-  const answer = usePolled<{ rows: Application[]; truncated: boolean; missingBrokers: number[] }>(to('clients', { q, sort }));
+  const answer = usePolled<{ rows: Application[]; coverage: Coverage }>(to('clients', { q, sort }), { keepPrevious: true });
   return (
     <>
       <h1>Clients</h1>
@@ -47,12 +48,10 @@ export function Clients() {
         />
       </div>
       <Answer of={answer}>
-        {({ rows, truncated, missingBrokers }) => (
-          <>
-            {missingBrokers.length > 0 && <p class="note">Incomplete: no report from broker {missingBrokers.join(', ')}.</p>}
-            {truncated && <p class="note">Only the first {rows.length} are shown. Filter or sort to see others.</p>}
-            {rows.length ? <ClientTable rows={rows} sort={sort} /> : <Empty>No application matches.</Empty>}
-          </>
+        {({ rows, coverage }) => (
+          <Listing coverage={coverage} count={rows.length} none="No applications.">
+            <ClientTable rows={rows} sort={sort} />
+          </Listing>
         )}
       </Answer>
     </>
@@ -62,7 +61,7 @@ export function Clients() {
 function ClientTable({ rows, sort }: { rows: Application[]; sort: string }) {
   return (
     <div class="scroll" tabIndex={0}>
-      <table>
+      <table class="clients">
         <thead>
           <tr>
             <th>Application</th>
@@ -80,8 +79,8 @@ function ClientTable({ rows, sort }: { rows: Application[]; sort: string }) {
                 {plain(row.clientId || '(no client id)')}
                 <div class="soft">{plain([row.principal, ...row.addresses, ...row.software].join(' · '))}</div>
               </td>
-              {COLUMNS.map(([key, , cell]) => (
-                <td key={key} class="n nowrap">
+              {COLUMNS.map(([key, title, cell]) => (
+                <td key={key} class="n nowrap" data-label={title}>
                   {cell(row)}
                 </td>
               ))}

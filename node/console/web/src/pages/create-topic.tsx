@@ -9,7 +9,7 @@ const KEPT = [
   ['-1', 'unlimited'],
 ] as const;
 
-export function CreateTopic({ close }: { close: () => void }) {
+export function CreateTopic() {
   const [name, setName] = useState('');
   const [partitions, setPartitions] = useState('6');
   const [replicas, setReplicas] = useState('');
@@ -19,14 +19,10 @@ export function CreateTopic({ close }: { close: () => void }) {
     ...(kept && { 'retention.ms': kept }),
     ...(compacted && { 'cleanup.policy': 'compact' }),
   };
-  const ask = name && Number(partitions) > 0 && { kind: 'create-topic', name, partitions: Number(partitions), settings };
+  const ask = { kind: 'create-topic', name, partitions, settings, ...(replicas.trim() && { replicas }) };
+  const missing = !name.trim() ? 'Enter a name.' : !partitions.trim() && 'Enter the number of partitions.';
   return (
-    <ChangeDialog
-      title="Create a topic"
-      verb="Create topic"
-      ask={ask ? { ...ask, ...(replicas && { replicas: Number(replicas) }) } : null}
-      close={close}
-    >
+    <ChangeDialog title="Create a topic" verb="Create topic" ask={missing || ask}>
       <div class="fields">
         <label class="full">
           Name
@@ -34,14 +30,13 @@ export function CreateTopic({ close }: { close: () => void }) {
         </label>
         <label>
           Partitions
-          <input type="number" min="1" max="10000" value={partitions} onInput={(e) => setPartitions(e.currentTarget.value)} />
+          <input inputMode="numeric" size={8} value={partitions} onInput={(e) => setPartitions(e.currentTarget.value)} />
         </label>
         <label>
           Replication factor
           <input
-            type="number"
-            min="1"
-            max="100"
+            inputMode="numeric"
+            size={8}
             value={replicas}
             placeholder="default"
             onInput={(e) => setReplicas(e.currentTarget.value)}

@@ -6,17 +6,6 @@ import { digits } from '../words/numbers';
 import { plain } from '../words/plain';
 import { duration, moment } from '../words/time';
 
-/** Whether a group has something left to read that is worth a line. */
-export const isBehind = (group: GroupRow): boolean =>
-  group.reason !== undefined || group.complete === false || (group.behindMs ?? 0) > 60_000;
-
-/** The groups that are behind, slowest first as the node gave them. */
-export function BehindTable({ groups }: { groups: GroupRow[] }) {
-  const behind = groups.filter(isBehind);
-  if (!behind.length) return <p class="empty">No lagging groups found.</p>;
-  return <GroupTable groups={behind} short />;
-}
-
 export function GroupTable({ groups, short }: { groups: GroupRow[]; short?: boolean }) {
   return (
     <div class="scroll">
@@ -49,7 +38,7 @@ export function GroupLine({ group, short, flat }: { group: GroupRow; short?: boo
         {group.reason && !flat && (
           <small>
             {plain(group.reason)}
-            {group.since !== undefined && `, since ${moment(group.since)}`}
+            {group.since !== undefined && `. Unread since ${moment(group.since)}`}
           </small>
         )}
       </td>
@@ -63,7 +52,7 @@ export function GroupLine({ group, short, flat }: { group: GroupRow; short?: boo
   );
 }
 
-function lag({ behind, complete }: GroupRow): string {
+export function lag({ behind, complete }: Pick<GroupRow, 'behind' | 'complete'>): string {
   if (complete !== false) return digits(behind);
   return behind === '0' ? 'unknown' : `${digits(behind)} or more`;
 }

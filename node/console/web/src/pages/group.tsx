@@ -1,17 +1,18 @@
 /** Why a group does not go on, since when, and how to move it. */
+import { lag } from './group-table';
 import { QueuePartitions } from './queue';
-import { ResetDialog } from './reset';
+import { ResetDialog, SkipDialog } from './reset';
 import { Flow } from '../parts/flow';
 import { Say } from '../parts/marks';
 import { ChangeDialog } from '../parts/plan';
 import { LongBody, Row, useSight } from '../parts/rows';
-import { Answer, Empty } from '../parts/states';
-import { go, to, toTopic, usePlace, withQuery } from '../route';
+import { Answer, COMPLETE, Listing } from '../parts/states';
+import { go, to, toRecord, toTopic, usePlace, withQuery } from '../route';
 import type { Group as Figures, GroupPartition } from '../server/answers';
-import { usePolled } from '../server/poll';
+import { usePolled } from '../server/query';
 import { digits } from '../words/numbers';
 import { plain } from '../words/plain';
-import { clock, duration, moment, today } from '../words/time';
+import { duration, moment } from '../words/time';
 
 const ROW_PX = 31;
 
@@ -26,8 +27,7 @@ export function Group({ id }: { id: string }) {
           title={`Delete ${plain(id)}`}
           verb="Delete group"
           ask={{ kind: 'delete-group', group: id }}
-          close={() => go(withQuery({ do: null }))}
-          afterwards={() => go('/groups')}
+          afterwards={() => go('/groups', true)}
         />
       )}
     </>
@@ -38,10 +38,6 @@ function Details({ id }: { id: string }) {
   const { query } = usePlace();
   const answer = usePolled<Figures>(to('group', { id }));
   const doing = query.get('do');
-  const close = () => {
-    go(withQuery({ do: null }));
-    answer.again();
-  };
   if (!answer.data)
     return (
       <>
@@ -53,12 +49,20 @@ function Details({ id }: { id: string }) {
     <Answer of={answer}>
       {(group) => {
         const before = standsBefore(group);
+        const skipped = query.has('topic')
+          ? group.partitions.find((p) => p.topic === query.get('topic') && String(p.partition) === query.get('partition'))
+          : before;
         return (
           <>
             <h1>{plain(group.headline)}</h1>
             {group.kind === 'share' && <span class="chip">share group</span>}
-            {group.reason && <p>{plain(group.reason)}</p>}
-            {group.flow && <Flow flow={group.flow} above="Committed" below="Lag" state />}
+            {group.reason && (
+              <p>
+                {plain(group.reason)}.{group.since !== undefined && ` Unread since ${moment(group.since)}.`}
+              </p>
+            )}
+            {group.remedy && <p class="soft">Remedy: {plain(group.remedy)}</p>}
+            {group.flow && <Flow flow={group.flow} above="Committed" below="Lag" state current={lag(group)} />}
             <div class="line actions">
               {before && (
                 <a class="button go" href={recordOf(before)}>
@@ -66,7 +70,7 @@ function Details({ id }: { id: string }) {
                 </a>
               )}
               {before && (
-                <a class="button" href={withQuery({ do: 'skip' })}>
+                <a class="button" href={withQuery({ do: 'skip', topic: before.topic, partition: String(before.partition) })}>
                   Skip this record…
                 </a>
               )}
@@ -78,18 +82,15 @@ function Details({ id }: { id: string }) {
               </a>
             </div>
             <h2>Partitions</h2>
-            {group.partitions.length && group.kind === 'share' ? (
-              <QueuePartitions partitions={group.partitions} />
-            ) : group.partitions.length ? (
-              <Partitions group={group} stuck={before} />
-            ) : (
-              <Empty>It has committed no offset yet.</Empty>
-            )}
+            <Listing coverage={group.coverage} count={group.partitions.length} none="It has committed no offset yet.">
+              {group.kind === 'share' ? <QueuePartitions partitions={group.partitions} /> : <Partitions group={group} stuck={before} />}
+            </Listing>
             <h2>Members</h2>
-            {group.members.length ? <Members group={group} /> : <Empty>No active members.</Empty>}
-            {(doing === 'reset' || (doing === 'skip' && before)) && (
-              <ResetDialog group={group} skip={doing === 'skip' ? before : undefined} close={close} />
-            )}
+            <Listing coverage={COMPLETE} count={group.members.length} none="No active members.">
+              <Members group={group} />
+            </Listing>
+            {doing === 'reset' && <ResetDialog group={group} />}
+            {doing === 'skip' && skipped && <SkipDialog group={group.id} partition={skipped} />}
           </>
         );
       }}
@@ -97,14 +98,14 @@ function Details({ id }: { id: string }) {
   );
 }
 
-/** The partition whose next record holds a group in trouble; none where nobody reads. */
+/** The partition with the oldest unread record, if the group is stuck or stopped. Only a stopped group can skip it. */
 function standsBefore(group: Figures): GroupPartition | undefined {
-  if (!group.reason || group.kind === 'share' || !group.members.length) return undefined;
+  if (group.kind === 'share' || (!group.reason && group.members.length > 0)) return undefined;
   const behind = group.partitions.filter((p) => p.committed !== undefined && p.behind !== undefined && p.behind !== '0' && !Number(p.expired));
   return behind.reduce<GroupPartition | undefined>((a, b) => (a && (a.behindMs ?? 0) >= (b.behindMs ?? 0) ? a : b), undefined);
 }
 
-const recordOf = (p: GroupPartition) => toTopic(p.topic, 'messages', { at: `${p.partition}.${p.committed}` });
+const recordOf = (p: GroupPartition) => toRecord(p.topic, `${p.partition}.${p.committed}`);
 
 function Partitions({ group, stuck }: { group: Figures; stuck: GroupPartition | undefined }) {
   const { partitions } = group;
@@ -121,16 +122,13 @@ function Partitions({ group, stuck }: { group: Figures; stuck: GroupPartition | 
           <th class="n">Lag</th>
           <th class="n wide-only">Expired</th>
           <th class="n wide-only">Time lag</th>
-          <th class="wide-only">Last commit</th>
         </tr>
       </thead>
       <LongBody
         sight={sight}
         count={partitions.length}
-        height={ROW_PX}
         row={(i) => {
           const p = partitions[i]!;
-          const last = p.lastCommit === undefined ? '–' : today(p.lastCommit) ? clock(p.lastCommit) : moment(p.lastCommit);
           return (
             <Row key={`${p.topic} ${p.partition}`} open={p === stuck}>
               <td>
@@ -152,7 +150,6 @@ function Partitions({ group, stuck }: { group: Figures; stuck: GroupPartition | 
               <td class="n">{p.behind === undefined ? 'unknown' : digits(p.behind)}</td>
               <td class="n wide-only">{Number(p.expired) ? <Say level="warn">{digits(p.expired)}</Say> : '–'}</td>
               <td class="n wide-only">{p.behindMs ? duration(p.behindMs) : '–'}</td>
-              <td class="wide-only">{p === stuck ? <Say level="warn">{last}</Say> : last}</td>
             </Row>
           );
         }}
@@ -178,7 +175,7 @@ function Members({ group }: { group: Figures }) {
           {group.members.map((member) => (
             <tr key={member.id}>
               <td class="n">{member.n}</td>
-              <td class="nowrap">{plain(member.client ?? '–')}</td>
+              <td class="name-cell">{plain(member.client ?? '–')}</td>
               <td class="mono">{plain(member.host ?? '–')}</td>
               <td class="n">{member.partitions ?? '–'}</td>
               <td class="wide-only soft mono">{plain(member.id)}</td>

@@ -1,21 +1,20 @@
 /** All groups, those behind first. */
-import { isBehind, GroupLine } from './group-table';
-import { Answer, Empty } from '../parts/states';
+import { GroupLine } from './group-table';
+import { Answer, Listing } from '../parts/states';
 import { LongBody, useSight } from '../parts/rows';
 import { go, to, usePlace, withQuery } from '../route';
 import type { GroupRow, Groups as Found } from '../server/answers';
-import { usePolled } from '../server/poll';
+import { usePolled } from '../server/query';
 import { count, many } from '../words/numbers';
-import { plain } from '../words/plain';
 
 export function Groups() {
   const { query } = usePlace();
   const q = query.get('q');
   const only = query.get('only');
-  const answer = usePolled<Found>(to('groups', { q, only }));
+  const answer = usePolled<Found>(to('groups', { q, only }), { keepPrevious: true });
   return (
     <>
-      <h1>{answer.data ? headline(answer.data) : 'Groups'}</h1>
+      <h1>{answer.data && !answer.error ? headline(answer.data) : 'Groups'}</h1>
       <div class="line">
         <input
           type="search"
@@ -41,29 +40,19 @@ export function Groups() {
         ))}
       </div>
       <Answer of={answer}>
-        {({ rows, complete }) =>
-          rows.length ? (
+        {({ rows, coverage }) => (
+          <Listing coverage={coverage} count={rows.length} none="No consumer groups yet. A consumer with a group.id appears here.">
             <LongGroups rows={rows} />
-          ) : complete === false ? (
-            <Empty>The available coordinators have no matching group.</Empty>
-          ) : (
-            <Empty>
-              {q
-                ? `No group has “${plain(q)}” in its name.`
-                : only
-                  ? 'No group is lagging.'
-                  : 'No consumer groups yet, or none that you may see. A consumer with a group.id appears here.'}
-            </Empty>
-          )
-        }
+          </Listing>
+        )}
       </Answer>
     </>
   );
 }
 
-function headline({ total, behind, complete }: Found): string {
+function headline({ total, behind, complete, coverage }: Found): string {
   if (complete === false) return `${many(total, 'group')} found; the list is incomplete`;
-  if (!total) return 'No groups yet';
+  if (!total) return coverage.state === 'complete' ? 'No groups yet' : 'Groups';
   return `${many(total, 'group')}, ${behind ? count(behind) : 'none'} lagging`;
 }
 
@@ -73,9 +62,8 @@ const ROW_PX = 31;
 const EXPLAINED = 30;
 
 function LongGroups({ rows }: { rows: GroupRow[] }) {
-  const late = rows.filter(isBehind);
-  const behind = late.slice(0, EXPLAINED);
-  const others = [...late.slice(EXPLAINED), ...rows.filter((row) => !isBehind(row))];
+  const behind = rows.filter((row) => row.reason !== undefined).slice(0, EXPLAINED);
+  const others = rows.filter((row) => !behind.includes(row));
   const sight = useSight(others.length, ROW_PX);
   return (
     <table class="long groups">
@@ -96,7 +84,6 @@ function LongGroups({ rows }: { rows: GroupRow[] }) {
       <LongBody
         sight={sight}
         count={others.length}
-        height={ROW_PX}
         row={(i) => <GroupLine key={others[i]!.id} group={others[i]!} flat />}
       />
     </table>

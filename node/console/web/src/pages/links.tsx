@@ -5,9 +5,9 @@ import { lag, rpo, RpoChart, type RpoSample } from '../links/rpo';
 import { Command } from '../parts/copy';
 import { Say } from '../parts/marks';
 import { Row } from '../parts/rows';
-import { Answer, Empty } from '../parts/states';
+import { Answer } from '../parts/states';
 import { toTopic } from '../route';
-import { usePolled } from '../server/poll';
+import { usePolled } from '../server/query';
 import { digits, many } from '../words/numbers';
 import { plain } from '../words/plain';
 import { duration, moment } from '../words/time';
@@ -54,7 +54,7 @@ export function Links() {
           <h1>{headline(rows, mirrors)}</h1>
           {!rows.length && !mirrors.length && (
             <>
-              <Empty>A link mirrors topics of another cluster with the same offsets.</Empty>
+              <p class="empty">A link mirrors topics of another cluster with the same offsets.</p>
               <Command text="millrace link create --help" />
             </>
           )}

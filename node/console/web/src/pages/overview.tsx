@@ -1,30 +1,31 @@
 /** Is anything wrong, since when, and what to do about it. */
 import { BrokerTable } from './broker-table';
 import { ChangeRows } from './change-rows';
-import { BehindTable } from './group-table';
+import { GroupTable } from './group-table';
 import { Flow } from '../parts/flow';
 import { Mark } from '../parts/marks';
-import { Answer } from '../parts/states';
-import { ownLink } from '../route';
+import { Answer, COMPLETE, Listing } from '../parts/states';
+import { ownLink, to } from '../route';
 import type { ClientLoad, Overview as Figures, Trouble } from '../server/answers';
-import { usePolled } from '../server/poll';
+import { usePolled } from '../server/query';
+import { nodeNow } from '../session';
 import { count, latency } from '../words/numbers';
 import { plain } from '../words/plain';
-import { day, minutes, today } from '../words/time';
+import { day, minutes, startOfDay, today } from '../words/time';
 
 export function Overview() {
   return (
-    <Answer of={usePolled<Figures>('overview')}>
+    <Answer of={usePolled<Figures>(to('overview', { since: startOfDay(nodeNow()) }), { keepPrevious: true })}>
       {(now) => (
         <>
           <h1>{plain(now.verdict.text)}</h1>
-          {now.troubles.length > 0 && (
+          <Listing coverage={troublesCoverage(now)} count={now.troubles.length}>
             <ul class="troubles">
               {now.troubles.map((trouble) => (
                 <TroubleLine key={trouble.what} trouble={trouble} />
               ))}
             </ul>
-          )}
+          </Listing>
           {now.load && <Load load={now.load} />}
           {now.flow && <Flow flow={now.flow} above="Produced" below="Consumed" />}
           <div class="two">
@@ -34,20 +35,22 @@ export function Overview() {
             </section>
             <section>
               <h2>Consumer lag</h2>
-              {now.groups ? <BehindTable groups={now.groups} /> : <p class="soft">Loading consumer groups…</p>}
+              <Listing coverage={now.groupsCoverage} count={now.groups?.length ?? 0} none="No lagging groups found.">
+                <GroupTable groups={now.groups ?? []} short />
+              </Listing>
             </section>
           </div>
           <h2>Changes today</h2>
-          {now.changesKnown === false ? (
-            <p class="soft">Unknown. This needs an audit log (audit.log.file or audit.log.topic) and Describe on the cluster.</p>
-          ) : (
-            <ChangeRows changes={now.changes} short />
-          )}
+          <ChangeRows changes={now.changes} coverage={now.changesCoverage} short />
         </>
       )}
     </Answer>
   );
 }
+
+/** The verdict may already give the reason. */
+const troublesCoverage = ({ verdict, troublesCoverage: coverage }: Figures) =>
+  coverage.reason && verdict.text.includes(coverage.reason) ? COMPLETE : coverage;
 
 function Load({ load }: { load: ClientLoad }) {
   return (

@@ -23,7 +23,7 @@ export function Page() {
     case undefined:
       return <Overview />;
     case 'topics':
-      return path[1] ? <Topic name={path[1]} tab={path[2] ?? 'messages'} /> : <Topics />;
+      return path[1] ? <Topic key={path[1]} name={path[1]} tab={path[2] ?? 'messages'} /> : <Topics />;
     case 'groups':
       return query.has('g') ? <Group id={query.get('g')!} key={query.get('g')} /> : <Groups />;
     case 'brokers':

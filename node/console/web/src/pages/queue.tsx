@@ -1,6 +1,6 @@
 /** The partitions of a share group: lag, locks, redeliveries, and the record that holds each window. */
 import { Say } from '../parts/marks';
-import { toTopic } from '../route';
+import { toRecord } from '../route';
 import type { GroupPartition } from '../server/answers';
 import { digits } from '../words/numbers';
 import { plain } from '../words/plain';
@@ -24,7 +24,7 @@ export function QueuePartitions({ partitions }: { partitions: GroupPartition[] }
         <tbody>
           {partitions.map((p) => (
             <tr key={`${p.topic} ${p.partition}`}>
-              <td class="nowrap">
+              <td class="name-cell">
                 {plain(p.topic)} {p.partition}
               </td>
               <td class="n wide-only">{digits(p.committed)}</td>
@@ -36,7 +36,7 @@ export function QueuePartitions({ partitions }: { partitions: GroupPartition[] }
               <td>
                 {p.window?.full && <Say level="warn">Window full</Say>}{' '}
                 {p.window?.holder ? (
-                  <a href={toTopic(p.topic, 'messages', { at: `${p.partition}.${p.committed}` })}>{plain(p.window.holder)}</a>
+                  <a href={toRecord(p.topic, `${p.partition}.${p.committed}`)}>{plain(p.window.holder)}</a>
                 ) : (
                   '–'
                 )}

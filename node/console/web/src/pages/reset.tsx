@@ -16,22 +16,22 @@ const TARGETS = [
 
 const HOUR_MS = 3_600_000;
 
-/** @param skip the partition of which the next record is skipped, and nothing else */
-export function ResetDialog({ group, skip, close }: { group: Group; skip?: GroupPartition; close: () => void }) {
+export function SkipDialog({ group, partition }: { group: string; partition: GroupPartition }) {
+  const ask = { kind: 'reset-group', group, to: 'skip', topic: partition.topic, partitions: [partition.partition] };
+  return <ChangeDialog title={`Skip the record at ${digits(partition.committed)}`} verb="Skip 1 record" ask={ask} />;
+}
+
+export function ResetDialog({ group }: { group: Group }) {
   const committed = group.partitions.filter((p) => p.committed !== undefined);
   const topics = [...new Set(committed.map((p) => p.topic))];
   const [target, setTarget] = useState<(typeof TARGETS)[number][0]>('time');
-  const [time, setTime] = useState(nodeNow() - HOUR_MS);
+  const [time, setTime] = useState(() => Math.floor((nodeNow() - HOUR_MS) / 60_000) * 60_000);
   const [offset, setOffset] = useState('');
   const [topic, setTopic] = useState(topics.length === 1 ? topics[0]! : '');
   const [partition, setPartition] = useState('');
-  const base = { kind: 'reset-group', group: group.id };
-  if (skip) {
-    const ask = { ...base, to: 'skip', topic: skip.topic, partitions: [skip.partition] };
-    return <ChangeDialog title={`Skip the record at ${digits(skip.committed)}`} verb="Skip 1 record" ask={ask} close={close} />;
-  }
   const ask = {
-    ...base,
+    kind: 'reset-group',
+    group: group.id,
     to: target,
     ...(target === 'time' && { time }),
     ...(target === 'offset' && { offset }),
@@ -43,8 +43,7 @@ export function ResetDialog({ group, skip, close }: { group: Group; skip?: Group
     <ChangeDialog
       title={`Reset offsets of ${plain(group.id)}`}
       verb="Reset offsets"
-      ask={target === 'offset' && !/^\d+$/.test(offset) ? null : ask}
-      close={close}
+      ask={target === 'offset' && !offset.trim() ? 'Enter an offset.' : ask}
     >
       <div class="fields" role="radiogroup" aria-label="Reset to">
         {TARGETS.map(([value, words]) => (
@@ -67,7 +66,7 @@ export function ResetDialog({ group, skip, close }: { group: Group; skip?: Group
         {target === 'offset' && (
           <label>
             Offset
-            <input inputMode="numeric" value={offset} onInput={(e) => setOffset(e.currentTarget.value.trim())} />
+            <input inputMode="numeric" value={offset} onInput={(e) => setOffset(e.currentTarget.value)} />
           </label>
         )}
         {topics.length > 1 && (

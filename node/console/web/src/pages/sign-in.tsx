@@ -2,15 +2,24 @@
 import { useState } from 'preact/hooks';
 import { goToProvider, openIdError } from '../openid';
 import { Say } from '../parts/marks';
-import { post, setToken } from '../server/call';
-import { loadSession, signIn } from '../session';
+import type { Session } from '../server/answers';
+import { asCallError, post, token } from '../server/call';
+import { loadSession, onSignedIn } from '../session';
 import { useStore } from '../store';
 
-export function SignIn() {
-  const way = useStore(signIn);
-  const [byPassword, setByPassword] = useState(false);
-  if (way === 'token') return <WithToken />;
-  return way === 'openid' && !byPassword ? <WithProvider onPassword={() => setByPassword(true)} /> : <WithPassword />;
+type Form = 'token' | 'password' | 'openid';
+
+export function SignIn({ method, rejectedToken }: { method: Session['signIn']; rejectedToken: boolean }) {
+  const both = method === 'token-or-password';
+  const [form, setForm] = useState<Form>(method === 'token' || (both && rejectedToken) ? 'token' : method === 'openid' ? 'openid' : 'password');
+  switch (form) {
+    case 'token':
+      return <WithToken rejected={rejectedToken} onPassword={both ? () => setForm('password') : undefined} />;
+    case 'openid':
+      return <WithProvider onPassword={() => setForm('password')} />;
+    case 'password':
+      return <WithPassword onToken={both ? () => setForm('token') : undefined} />;
+  }
 }
 
 function WithProvider({ onPassword }: { onPassword: () => void }) {
@@ -34,15 +43,15 @@ function WithProvider({ onPassword }: { onPassword: () => void }) {
   );
 }
 
-function WithToken() {
-  const [token, setTyped] = useState('');
+function WithToken({ rejected, onPassword }: { rejected: boolean; onPassword?: () => void }) {
+  const [typed, setTyped] = useState('');
   return (
     <form
       class="sign-in"
       onSubmit={(event) => {
         event.preventDefault();
         // The whole link will do, too.
-        setToken(token.trim().replace(/^.*#token=/, ''));
+        token.set(typed.trim().replace(/^.*#token=/, ''), true);
         void loadSession();
       }}
     >
@@ -52,18 +61,26 @@ function WithToken() {
       </p>
       <label>
         Link or token
-        <input value={token} onInput={(e) => setTyped(e.currentTarget.value)} autocomplete="off" spellcheck={false} autofocus />
+        <input value={typed} onInput={(e) => setTyped(e.currentTarget.value)} autocomplete="off" spellcheck={false} autofocus required />
       </label>
+      {rejected && !typed && (
+        <p role="alert">
+          <Say level="bad">The token is wrong or has expired.</Say> Each start of the node prints a new one.
+        </p>
+      )}
       <p class="buttons">
-        <button class="go" disabled={!token.trim()}>
-          Open the console
-        </button>
+        <button class="go">Open the console</button>
+        {onPassword && (
+          <button type="button" onClick={onPassword}>
+            Use a password
+          </button>
+        )}
       </p>
     </form>
   );
 }
 
-function WithPassword() {
+function WithPassword({ onToken }: { onToken?: () => void }) {
   const [user, setUser] = useState('');
   const [password, setPassword] = useState('');
   const [state, setState] = useState({ busy: false, error: '' });
@@ -71,23 +88,18 @@ function WithPassword() {
     event.preventDefault();
     setState({ busy: true, error: '' });
     try {
-      const { token } = (await (await post('session', { user, password })).json()) as { token?: string };
-      if (token) setToken(token);
-      await loadSession();
+      const answer = (await (await post('session', { user, password })).json()) as { token?: string };
+      if (answer.token) token.set(answer.token, false);
+      await onSignedIn();
     } catch (failure) {
       setPassword('');
-      setState({ busy: false, error: failure instanceof Error ? failure.message : String(failure) });
+      setState({ busy: false, error: asCallError(failure).message });
     }
   };
   return (
     <form class="sign-in" onSubmit={enter}>
       <h1>Sign in</h1>
       <p>Use the SCRAM user name and password of your Kafka clients.</p>
-      {signIn.get() === 'token-or-password' && (
-        <p class="soft">
-          Or open the link that <code>millrace dev</code> printed.
-        </p>
-      )}
       <label>
         User
         <input
@@ -109,15 +121,20 @@ function WithPassword() {
           required
         />
       </label>
-      {state.error && (
+      {state.error && !password && (
         <p role="alert">
           <Say level="bad">{state.error}</Say>
         </p>
       )}
       <p class="buttons">
         <button class="go" disabled={state.busy}>
-          Sign in
+          {state.busy ? 'Signing in…' : 'Sign in'}
         </button>
+        {onToken && (
+          <button type="button" onClick={onToken}>
+            Use a token
+          </button>
+        )}
       </p>
     </form>
   );

@@ -1,13 +1,12 @@
 /** All topics: which is busy, large, growing, or read by a slow group. The node filters and sorts. */
-import { useState } from 'preact/hooks';
 import { CreateTopic } from './create-topic';
 import { Behind, KEEPS_UP_MS } from './group-table';
 import { Say, Units } from '../parts/marks';
 import { LongBody, Row, useSight } from '../parts/rows';
-import { Answer, Empty } from '../parts/states';
+import { Answer, Listing } from '../parts/states';
 import { go, to, toTopic, usePlace, withQuery } from '../route';
 import type { TopicRow, Topics as Found } from '../server/answers';
-import { usePolled } from '../server/poll';
+import { usePolled } from '../server/query';
 import { bytes, count, digits, many } from '../words/numbers';
 import { plain } from '../words/plain';
 
@@ -27,10 +26,10 @@ export function Topics() {
   const by = SORTS.includes(query.get('by') ?? '') ? query.get('by')! : 'name';
   const desc = query.has('desc') ? query.get('desc') === '1' : by !== 'name';
   const question = { q: query.get('q'), by, desc: desc ? 1 : null, only: query.get('only') };
-  const first = usePolled<Found>(to('topics', question));
+  const first = usePolled<Found>(to('topics', question), { keepPrevious: true });
   return (
     <>
-      <h1>{first.data ? many(first.data.total, 'topic') : 'Topics'}</h1>
+      <h1>{first.data?.total ? many(first.data.total, 'topic') : 'Topics'}</h1>
       <div class="line">
         <input
           type="search"
@@ -56,25 +55,13 @@ export function Topics() {
         </a>
       </div>
       <Answer of={first}>
-        {(found) =>
-          found.matching ? (
+        {(found) => (
+          <Listing coverage={found.coverage} count={found.matching} none="There is no topic yet. A new one appears here.">
             <TopicTable found={found} question={question} by={by} desc={desc} />
-          ) : (
-            <Empty>
-              {question.q ? (
-                <>
-                  No topic has “{plain(question.q)}” in its name. <a href={withQuery({ q: null, only: null })}>See all</a>
-                </>
-              ) : question.only === 'trouble' ? (
-                'None. All replicas are in sync, and all groups keep up.'
-              ) : (
-                'There is no topic yet, or none that you may see. A new one appears here.'
-              )}
-            </Empty>
-          )
-        }
+          </Listing>
+        )}
       </Answer>
-      {query.get('do') === 'create' && <CreateTopic close={() => go(withQuery({ do: null }))} />}
+      {query.get('do') === 'create' && <CreateTopic />}
     </>
   );
 }
@@ -122,7 +109,6 @@ function TopicTable({ found, question, by, desc }: Shown) {
       <LongBody
         sight={sight}
         count={found.matching}
-        height={ROW_PX}
         row={(i) => <TopicLine key={rows(i)?.name ?? i} topic={rows(i)} />}
       />
     </table>
@@ -135,15 +121,8 @@ function useRows(first: Found, question: Shown['question'], from: number, end: n
   const ask = (n: number) => (n > 0 ? to('topics', { ...question, after: n * PAGE }) : null);
   const a = page(from);
   const b = page(Math.max(0, end - 1));
-  const more = [usePolled<Found>(ask(a)), usePolled<Found>(b === a ? null : ask(b))];
-  const [seen] = useState(new Map<string, TopicRow[]>());
-  const key = JSON.stringify(question);
-  seen.set(`0 ${key}`, first.rows);
-  for (const n of [a, b]) {
-    const answer = more.find((polled) => polled.of === ask(n) && polled.data);
-    if (answer) seen.set(`${n} ${key}`, answer.data!.rows);
-  }
-  return (i) => seen.get(`${page(i)} ${key}`)?.[i % PAGE];
+  const [upper, lower] = [usePolled<Found>(ask(a)), usePolled<Found>(b === a ? null : ask(b))];
+  return (i) => (i < PAGE ? first : page(i) === a ? upper.data : lower.data)?.rows[i % PAGE];
 }
 
 function TopicLine({ topic }: { topic: TopicRow | undefined }) {
@@ -155,7 +134,7 @@ function TopicLine({ topic }: { topic: TopicRow | undefined }) {
         </td>
       </tr>
     );
-  const size = (n: number | undefined) => <Units of={n ? bytes(n) : undefined} />;
+  const size = (n: number | undefined) => <Units of={n === undefined ? undefined : bytes(n)} />;
   return (
     <Row>
       <td class="name-cell">
@@ -163,7 +142,7 @@ function TopicLine({ topic }: { topic: TopicRow | undefined }) {
         {topic.notInSync ? <Say level="warn">{topic.notInSync} not in sync</Say> : null}
       </td>
       <td class="n wide-only">{topic.count === undefined ? 'unknown' : digits(topic.count)}</td>
-      <td class="n wide-only">{topic.records ? count(topic.records) : '–'}</td>
+      <td class="n wide-only">{count(topic.records)}</td>
       <td class="n">{size(topic.in)}</td>
       <td class="n">{size(topic.bytes)}</td>
       <td class="n wide-only">{size(topic.bytesPerDay)}</td>
@@ -177,7 +156,7 @@ function TopicLine({ topic }: { topic: TopicRow | undefined }) {
 
 function Slowest({ topic }: { topic: TopicRow }) {
   const group = topic.slowest;
-  if (!group) return <span class="soft">no groups</span>;
+  if (!group) return <span class="soft">–</span>;
   if ((group.behindMs ?? Infinity) < KEEPS_UP_MS && !group.reason && group.complete !== false)
     return <span class="soft">{plain(group.id)} keeps up</span>;
   return (

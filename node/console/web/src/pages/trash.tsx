@@ -1,10 +1,10 @@
 /** Removed records and group offsets that can be restored. */
 import { useState } from 'preact/hooks';
 import { TextField } from '../parts/fields';
-import { Say } from '../parts/marks';
 import { ChangeDialog } from '../parts/plan';
-import { Answer, Empty } from '../parts/states';
-import { usePolled } from '../server/poll';
+import { Answer, Listing } from '../parts/states';
+import type { Coverage } from '../server/answers';
+import { usePolled } from '../server/query';
 import { digits, many } from '../words/numbers';
 import { plain } from '../words/plain';
 import { moment } from '../words/time';
@@ -25,21 +25,13 @@ export function Trash() {
   const [purging, purge] = useState<Entry | null>(null);
   return (
     <>
-      <Answer of={usePolled<{ rows: Entry[]; total: number; warnings: string[] }>('trash')}>
-        {({ rows, total, warnings }) => (
+      <Answer of={usePolled<{ rows: Entry[]; total: number; coverage: Coverage }>('trash')}>
+        {({ rows, total, coverage }) => (
           <>
-            <h1>{total || warnings.length ? `${many(total, 'entry', 'entries')} can be restored.` : 'The trash is empty.'}</h1>
-            {warnings.map((text) => (
-              <p key={text}>
-                <Say level="warn">{plain(text)}</Say>
-              </p>
-            ))}
-            {rows.length ? (
+            <h1>{total ? `${many(total, 'entry', 'entries')} can be restored.` : coverage.state === 'complete' ? 'The trash is empty.' : 'Trash'}</h1>
+            <Listing coverage={coverage} count={rows.length} none="Deleted topics, removed records and overwritten group offsets appear here.">
               <Entries rows={rows} restore={restore} purge={purge} />
-            ) : (
-              <Empty>Deleted topics, removed records and overwritten group offsets appear here.</Empty>
-            )}
-            {total > rows.length && <p class="soft">millrace trash list shows the older ones.</p>}
+            </Listing>
           </>
         )}
       </Answer>
@@ -74,7 +66,7 @@ function Entries({ rows, restore, purge }: { rows: Entry[]; restore: (entry: Ent
         <tbody>
           {rows.map((entry) => (
             <tr key={entry.id}>
-              <td>
+              <td class="name-cell">
                 {plain(entry.name)} <span class="soft">{entry.type}</span>
               </td>
               <td class="nowrap">{entry.cause.replace('_', ' ')}</td>
@@ -82,7 +74,7 @@ function Entries({ rows, restore, purge }: { rows: Entry[]; restore: (entry: Ent
               <td class="n wide-only">{entry.type === 'topic' ? digits(entry.offsets) : '–'}</td>
               <td class="nowrap wide-only">{moment(entry.removedMs)}</td>
               <td class="nowrap wide-only">{entry.expiresMs ? moment(entry.expiresMs) : 'when purged'}</td>
-              <td class="nowrap">
+              <td class="nowrap row-actions">
                 <button onClick={() => restore(entry)}>Restore</button> <button onClick={() => purge(entry)}>Purge</button>
               </td>
             </tr>
@@ -96,7 +88,7 @@ function Entries({ rows, restore, purge }: { rows: Entry[]; restore: (entry: Ent
 function Restore({ entry, close }: { entry: Entry; close: () => void }) {
   const topic = entry.type === 'topic';
   const [name, setName] = useState(entry.cause.endsWith('deletion') ? entry.name : `${entry.name}-restored`);
-  const ask = name ? { kind: 'restore-trash', id: entry.id, as: topic ? name : undefined } : null;
+  const ask = name.trim() ? { kind: 'restore-trash', id: entry.id, as: topic ? name : undefined } : 'Enter a topic name.';
   return (
     <ChangeDialog title={`Restore ${plain(entry.name)}`} verb="Restore" ask={ask} close={close}>
       {topic && <TextField label="Topic name" value={name} set={setName} />}

@@ -5,7 +5,6 @@ import 'uplot/dist/uPlot.min.css';
 import type { Flow as Hour } from '../server/answers';
 import { bytes, count } from '../words/numbers';
 import { localTime, minutes } from '../words/time';
-import { useStore } from '../store';
 
 const CHARACTER_PX = 6.5;
 const HALF_LABEL = 18;
@@ -17,6 +16,8 @@ export interface FlowProps {
   below: string;
   /** Whether the lower half is a state (records behind), not a rate. */
   state?: boolean;
+  /** The present value of the lower half, which is newer than the chart's last step. */
+  current?: string;
 }
 
 const known = (values: ArrayLike<number | null | undefined>) => Array.from(values).filter((value) => value != null).length;
@@ -25,11 +26,10 @@ export function Flow(props: FlowProps) {
   return known(props.flow.in) > 0 ? <Plot {...props} /> : <p class="soft">There is no data for the chart yet.</p>;
 }
 
-function Plot({ flow, above, below, state = false }: FlowProps) {
+function Plot({ flow, above, below, state = false, current }: FlowProps) {
   const box = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | undefined>(undefined);
   const [at, setAt] = useState<number | null>(null);
-  useStore(localTime);
   // The plot is created once, and reads the current labels on every redraw.
   const labels = useRef<string[]>([]);
   const [top, bottom] = limits(flow, state);
@@ -99,11 +99,12 @@ function Plot({ flow, above, below, state = false }: FlowProps) {
 
   const shown = at ?? lastKnown(flow);
   const value = (series: (number | null)[], rate: boolean) => said(series[shown], flow.unit, rate);
+  const lower = at === null && current !== undefined ? current : value(flow.out, !state);
   return (
     <figure
       class="flow"
       role="img"
-      aria-label={`Last hour. ${above} ${value(flow.in, true)}, ${below} ${value(flow.out, !state)}.`}
+      aria-label={`Last hour. ${above} ${value(flow.in, true)}, ${below} ${lower}.`}
     >
       <figcaption>
         <span>
@@ -112,7 +113,7 @@ function Plot({ flow, above, below, state = false }: FlowProps) {
         </span>
         <span>
           <i class="swatch out" />
-          {below} <b>{value(flow.out, !state)}</b>
+          {below} <b>{lower}</b>
         </span>
         {at !== null && <span>at {minutes(flow.from + at * flow.stepMs)}</span>}
       </figcaption>

@@ -1,128 +1,143 @@
 /** A change: its plan first (now, then, what it means), the same as a command, then the button. */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { closeDialog } from '../route';
 import type { Done, Plan } from '../server/answers';
-import { lines, post } from '../server/call';
-import { session } from '../session';
-import { useStore } from '../store';
+import { asCallError, lines, post, RETRY_MS, type CallError } from '../server/call';
+import { currentSession } from '../session';
 import { count } from '../words/numbers';
 import { plain } from '../words/plain';
 import { Command } from './copy';
 import { Say } from './marks';
+import { useOutcomes } from './outcome';
 
 export interface ChangeProps {
   title: string;
   /** What the button says: "Reset offsets". */
   verb: string;
-  /** The question for the node; null while the form lacks something. */
-  ask: Record<string, unknown> | null;
-  close: () => void;
+  /** The request for a plan, or a sentence that says what the form lacks. */
+  ask: Record<string, unknown> | string;
+  /** For a dialog that is not in the address. */
+  close?: () => void;
   /** Replaces `close` once the change is applied. */
   afterwards?: () => void;
   children?: ComponentChildren;
 }
 
-export function ChangeDialog({ title, verb, ask, close, afterwards = close, children }: ChangeProps) {
+export function ChangeDialog({ title, verb, ask, close = closeDialog, afterwards = close, children }: ChangeProps) {
   const dialog = useRef<HTMLDialogElement>(null);
-  const { plan, error, forget } = usePlan(ask);
+  const { plan, error, renew } = usePlan(ask);
+  const { report } = useOutcomes();
   const [typed, setTyped] = useState('');
   // Consent belongs to one plan: a new preview may have other risks.
   const [acceptedPlan, setAcceptedPlan] = useState<string>();
-  const [state, setState] = useState<{ busy?: boolean; progress?: string; done?: Done; error?: string }>({});
-  const who = useStore(session);
-  // At once: who types right after the click types into the dialog.
-  useLayoutEffect(() => dialog.current!.showModal(), []);
+  const [progress, setProgress] = useState<string>();
+  const [failure, setFailure] = useState<string>();
+  const who = currentSession();
+  useEffect(() => setFailure(undefined), [JSON.stringify(ask)]);
+  useLayoutEffect(() => {
+    // At once: who types right after the click types into the dialog.
+    dialog.current!.showModal();
+    // If the resource disappears, the dialog must not return with a new one of the same name.
+    const address = location.href;
+    return () => void (location.href === address && closeDialog());
+  }, []);
 
-  const reason = who?.readOnly ? 'This console is read-only.' : plan?.blocked;
+  const blocked = who?.readOnly ? 'This console is read-only.' : plan?.blocked;
   const risks = plan?.review?.risks ?? [];
   const accept = [...new Set(risks.filter((risk) => risk.consent_required).map((risk) => risk.kind))];
   const accepted = accept.length === 0 || acceptedPlan === plan?.plan;
-  const ready = plan && !reason && accepted && !state.busy && (!plan.confirm || typed === plan.confirm);
+
+  const whyDisabled = (): string | undefined => {
+    if (progress !== undefined) return 'The change is being applied.';
+    if (blocked) return 'The warning above blocks this change.';
+    if (typeof ask === 'string') return ask;
+    if (!plan) return error ? 'The error above prevents a plan.' : 'Preparing the plan…';
+    if (!accepted) return 'Accept the risks first.';
+    return plan.confirm && typed.trim() !== plan.confirm.trim() ? 'Type the name to confirm.' : undefined;
+  };
+  const disabled = whyDisabled();
+
   const run = async (event: Event) => {
     event.preventDefault();
-    if (!ready) return;
-    setState({ busy: true });
+    if (disabled || !plan) return;
+    setProgress('');
+    setFailure(undefined);
     try {
-      for await (const line of lines<Done>(await post('do', { plan: plan.plan, confirm: plan.confirm && typed, accept }))) {
-        if (line.error) throw new Error(line.error);
-        if (line.progress) setState({ busy: true, progress: `${count(line.progress.done)} of ${count(line.progress.total)}` });
-        if (line.done) setState({ done: { ...line, undo: line.undo ?? risks.find((risk) => risk.undo)?.undo ?? undefined } });
-      }
-    } catch (failure) {
-      setState({ error: failure instanceof Error ? failure.message : String(failure) });
-      forget();
+      const { done, undo } = await apply(plan, accept, setProgress);
+      if (dialog.current) afterwards();
+      report({ title, text: done!, undo: undo ?? risks.find((risk) => risk.undo)?.undo ?? undefined });
+    } catch (thrown) {
+      const text = asCallError(thrown).message;
+      // A part of the change may have been applied.
+      report(dialog.current ? undefined : { title, text, failed: true });
+      setFailure(text);
+      setProgress(undefined);
+      renew();
     }
   };
 
   return (
-    <dialog ref={dialog} onClose={state.done ? afterwards : close} aria-labelledby="change-title">
+    <dialog ref={dialog} onClose={close} aria-labelledby="change-title">
       <form onSubmit={run}>
         <h2 id="change-title">{title}</h2>
-        {state.done ? (
-          <div role="status">
-            <p>{plain(state.done.done!)}</p>
-            {state.done.undo && (
-              <>
-                <p class="soft">To undo:</p>
-                <Command text={state.done.undo} />
-              </>
-            )}
-            <p class="buttons">
-              <button type="button" class="go" onClick={afterwards}>
-                Close
-              </button>
+        {children}
+        <div aria-live="polite">
+          {plan && <PlanRows plan={plan} />}
+          {risks.map((risk) => (
+            <p>
+              <Say level="warn">{plain(`${risk.kind} (${risk.resource}): ${risk.detail}`)}</Say>
             </p>
-          </div>
-        ) : (
-          <>
-            {children}
-            <div aria-live="polite">
-              {plan && <PlanRows plan={plan} />}
-              {risks.map((risk) => (
-                <p>
-                  <Say level="warn">{plain(`${risk.kind} (${risk.resource}): ${risk.detail}`)}</Say>
-                </p>
-              ))}
-              {(error || state.error) && (
-                <p>
-                  <Say level="bad">{plain(state.error ?? error!)}</Say>
-                </p>
-              )}
-              {reason && (
-                <p>
-                  <Say level="warn">{plain(reason)}</Say>
-                </p>
-              )}
-            </div>
-            {accept.length > 0 && !reason && (
-              <p>
-                <label>
-                  <input type="checkbox" checked={accepted} onChange={() => setAcceptedPlan(accepted ? undefined : plan?.plan)} /> I accept:{' '}
-                  <b>{accept.join(', ')}</b>
-                </label>
-              </p>
-            )}
-            {plan?.confirm && !reason && (
-              <p>
-                <label>
-                  To confirm, type <b>{plain(plan.confirm)}</b>{' '}
-                  <input value={typed} onInput={(e) => setTyped(e.currentTarget.value)} autocomplete="off" spellcheck={false} />
-                </label>
-              </p>
-            )}
-            <p class="buttons">
-              <button class="go" disabled={!ready}>
-                {state.busy ? `Working ${state.progress ?? ''}…` : `${verb} in ${plain(who?.cluster.name ?? 'this cluster')}`}
-              </button>
-              <button type="button" onClick={close}>
-                Cancel
-              </button>
+          ))}
+          {(error || failure) && (
+            <p>
+              <Say level="bad">{plain(error?.message ?? `The last attempt failed: ${failure}`)}</Say>
             </p>
-          </>
+          )}
+          {blocked && (
+            <p>
+              <Say level="warn">{plain(blocked)}</Say>
+            </p>
+          )}
+        </div>
+        {accept.length > 0 && !blocked && (
+          <p>
+            <label>
+              <input type="checkbox" checked={accepted} onChange={() => setAcceptedPlan(accepted ? undefined : plan?.plan)} /> I accept:{' '}
+              <b>{accept.join(', ')}</b>
+            </label>
+          </p>
         )}
+        {plan?.confirm && !blocked && (
+          <p>
+            <label>
+              To confirm, type <b>{plain(plan.confirm)}</b>{' '}
+              <input value={typed} onInput={(e) => setTyped(e.currentTarget.value)} autocomplete="off" spellcheck={false} />
+            </label>
+          </p>
+        )}
+        <p class="buttons">
+          <button class="go" disabled={disabled !== undefined} aria-describedby="why-disabled">
+            {progress === undefined ? `${verb} in ${plain(who?.cluster.name ?? 'this cluster')}` : `Working ${progress}…`}
+          </button>
+          <button type="button" onClick={close}>
+            Cancel
+          </button>
+          <span id="why-disabled" class="soft">
+            {disabled}
+          </span>
+        </p>
       </form>
     </dialog>
   );
+}
+
+async function apply(plan: Plan, accept: string[], onProgress: (text: string) => void): Promise<Done> {
+  for await (const line of lines<Done>(await post('do', { plan: plan.plan, confirm: plan.confirm, accept }))) {
+    if (line.progress) onProgress(`${count(line.progress.done)} of ${count(line.progress.total)}`);
+    if (line.done) return line;
+  }
+  throw new Error('The connection was closed, so it is unknown whether the change was applied.');
 }
 
 function PlanRows({ plan }: { plan: Plan }) {
@@ -161,30 +176,30 @@ function PlanRows({ plan }: { plan: Plan }) {
 
 /** Asks for a new plan with each change of the form, and again while something is in the way. */
 function usePlan(ask: ChangeProps['ask']) {
-  const [state, setState] = useState<{ plan?: Plan; error?: string }>({});
-  const [round, again] = useState(0);
+  const [state, setState] = useState<{ key?: string; plan?: Plan; error?: CallError }>({});
+  const [round, setRound] = useState(0);
   const key = JSON.stringify(ask);
-  useEffect(() => setState({}), [key]);
   useEffect(() => {
-    if (!ask) return;
+    if (typeof ask === 'string') return;
     const stop = new AbortController();
-    const timer = setTimeout(async () => {
-      try {
-        setState({ plan: (await (await post('plan', ask, stop.signal)).json()) as Plan });
-      } catch (failure) {
-        if (!stop.signal.aborted) setState({ error: failure instanceof Error ? failure.message : String(failure) });
-      }
-    }, 100);
+    const request = async () => {
+      const next = await post('plan', ask, stop.signal)
+        .then(async (response) => ({ plan: (await response.json()) as Plan, error: undefined }))
+        .catch((failure: unknown) => ({ plan: undefined, error: asCallError(failure) }));
+      if (stop.signal.aborted) return;
+      setState({ key, ...next });
+      // Each refusal for lack of a permission is audited, so it is not repeated.
+      if (next.plan?.blocked || (next.error && next.error.status !== 403)) timer = setTimeout(request, RETRY_MS);
+    };
+    let timer = setTimeout(request, 100);
     return () => {
       clearTimeout(timer);
       stop.abort();
     };
   }, [key, round]);
-  const blocked = state.plan?.blocked;
-  useEffect(() => {
-    if (!blocked) return;
-    const timer = setTimeout(() => again((n) => n + 1), 2000);
-    return () => clearTimeout(timer);
-  }, [blocked, state]);
-  return { ...state, forget: () => again((n) => n + 1) };
+  const renew = () => {
+    setState({});
+    setRound((n) => n + 1);
+  };
+  return { ...(state.key === key ? state : {}), renew };
 }

@@ -21,11 +21,23 @@ export interface Sight {
   body: RefObject<HTMLTableSectionElement | null>;
   from: number;
   to: number;
+  /** The height of every row, in px. */
+  height: number;
 }
 
+/** On a phone, names wrap. Up to this many rows are all drawn, each with its own height. */
+const FEW = 200;
+
 /** Which of `count` rows of one height lie in the window, with some more on both sides. */
-export function useSight(count: number, height: number): Sight {
+export function useSight(count: number, minHeight: number): Sight {
   const body = useRef<HTMLTableSectionElement>(null);
+  const all = innerWidth <= 760 && count <= FEW;
+  const [height, setHeight] = useState(minHeight);
+  // Longer lists need rows of one height, so all take that of the tallest.
+  useLayoutEffect(() => {
+    if (all || innerWidth > 760) return setHeight(minHeight);
+    setHeight(Math.max(height, ...[...(body.current?.querySelectorAll<HTMLElement>('tr.row') ?? [])].map((row) => row.offsetHeight)));
+  });
   const drawn = () => Math.ceil(innerHeight / height) + 3 * SPARE;
   const [range, setRange] = useState(() => ({ from: 0, to: drawn() }));
   const look = () => {
@@ -45,25 +57,16 @@ export function useSight(count: number, height: number): Sight {
       removeEventListener('resize', look);
     };
   }, [count, height]);
-  return { body, from: range.from, to: Math.min(count, range.to) };
+  return all ? { body, height, from: 0, to: count } : { body, height, from: range.from, to: Math.min(count, range.to) };
 }
 
 /** The rows in sight, between two empty ones that are as high as the rest. */
-export function LongBody({
-  sight,
-  count,
-  height,
-  row,
-}: {
-  sight: Sight;
-  count: number;
-  height: number;
-  row: (i: number) => ComponentChildren;
-}) {
+export function LongBody({ sight, count, row }: { sight: Sight; count: number; row: (i: number) => ComponentChildren }) {
+  const { height } = sight;
   const rows = [];
   for (let i = sight.from; i < sight.to; i++) rows.push(row(i));
   return (
-    <tbody ref={sight.body}>
+    <tbody ref={sight.body} style={{ '--row': `${height}px` }}>
       <Gap height={sight.from * height} />
       {rows}
       <Gap height={(count - sight.to) * height} />

@@ -2,6 +2,13 @@
 
 export type Level = 'ok' | 'warn' | 'bad';
 
+/** How much of the truth a list holds. `failed` may come with some rows. */
+export interface Coverage {
+  state: 'complete' | 'filtered' | 'cut' | 'forbidden' | 'failed';
+  /** Whole sentences; present unless the list is complete. */
+  reason?: string;
+}
+
 export interface Session {
   cluster: { id: string; name: string };
   node: number | string;
@@ -61,6 +68,7 @@ export interface GroupRow {
   complete?: boolean;
   expired?: string;
   behindMs?: number;
+  /** When the oldest unread record arrived. */
   since?: number;
   /** There only where the group is in trouble. */
   reason?: string;
@@ -72,9 +80,15 @@ export interface Change {
   who: string;
   from?: string;
   what: string;
+  /** The former value. */
   before?: string;
-  after?: string;
-  undo?: string;
+}
+
+export interface Changes {
+  rows: Change[];
+  coverage: Coverage;
+  /** The parameter `before` for older rows. */
+  next?: number | string;
 }
 
 /** Rates are per second. A value is missing while it is unknown. */
@@ -86,14 +100,16 @@ export interface ClientLoad {
 }
 
 export interface Overview {
-  verdict: { level: Level; text: string };
+  verdict: { level: Level | 'unknown'; text: string };
   troubles: Trouble[];
+  troublesCoverage: Coverage;
   flow: Flow;
   load?: ClientLoad;
   brokers: Broker[];
   groups?: GroupRow[];
+  groupsCoverage: Coverage;
   changes: Change[];
-  changesKnown?: boolean;
+  changesCoverage: Coverage;
 }
 
 export interface TopicRow {
@@ -118,6 +134,7 @@ export interface Topics {
   total: number;
   matching: number;
   rows: TopicRow[];
+  coverage: Coverage;
   next?: number | string;
 }
 
@@ -146,6 +163,8 @@ export interface Topic {
   flow?: Flow;
   partitions: TopicPartition[];
   groups: GroupRow[];
+  groupsCoverage: Coverage;
+  deadLetters: boolean;
 }
 
 export interface Setting {
@@ -153,6 +172,9 @@ export interface Setting {
   value: string | null;
   source: string;
   default?: string;
+  /** The values with a unit, such as `7 d`. */
+  display?: string;
+  defaultDisplay?: string;
   doc?: string;
   readOnly?: boolean;
   sensitive?: boolean;
@@ -163,7 +185,9 @@ export interface HotKeys {
   idle?: string;
   even: number;
   partitions: { partition: number; share: number; keys: { key: string; share: number }[] }[];
-  keys: { key: string; partition: number; ofTopic: number; ofPartition: number; ofTopicError: number }[];
+  coverage: Coverage;
+  /** `query` is the exact search for the key, unless it is too long. */
+  keys: { key: string; query?: string; partition: number; ofTopic: number; ofPartition: number; ofTopicError: number }[];
   cures: { what: string; fullest: number; cost: string; command?: string }[];
   accuracy: string;
 }
@@ -173,6 +197,7 @@ export interface Groups {
   behind: number;
   /** False if groups may be missing. */
   complete?: boolean;
+  coverage: Coverage;
   rows: GroupRow[];
 }
 
@@ -195,7 +220,6 @@ export interface GroupPartition {
   behind?: string;
   expired?: string;
   behindMs?: number;
-  lastCommit?: number;
 }
 
 export interface Group {
@@ -204,15 +228,27 @@ export interface Group {
   kind: string;
   headline: string;
   reason?: string;
+  remedy?: string;
   since?: number;
+  /** The sum of the partitions' lag; a lower bound unless `complete`. */
+  behind: string;
+  complete: boolean;
   flow?: Flow;
   members: Member[];
+  /** Of its partitions. */
+  coverage: Coverage;
   partitions: GroupPartition[];
 }
 
 export interface Brokers {
   rows: Broker[];
-  quorum?: { leader?: number; voters: { id: number; behind?: number | string }[] };
+  coverage: Coverage;
+  quorum?: {
+    state: 'active' | 'no-majority' | 'unknown';
+    reason?: string;
+    leader?: number;
+    voters: { id: number; behind?: number | string }[];
+  };
 }
 
 export interface Rule {
@@ -229,7 +265,10 @@ export interface Access {
   allowed?: boolean;
   rule?: Rule;
   users: { name: string; signIn?: string[] }[];
+  usersCoverage: Coverage;
   rules: Rule[];
+  rulesCoverage: Coverage;
+  quotasCoverage: Coverage;
   quotas: { entity?: string[]; user?: string; client?: string; address?: string; key: string; value: number }[];
 }
 
@@ -247,6 +286,8 @@ export interface RecordRow {
   time: number;
   timeOf?: 'producer' | 'broker';
   key: Value;
+  /** The exact search for its key. */
+  keyQuery?: string;
   value: Value;
   headers: { name: string; value: Value }[];
   size?: number;
@@ -269,7 +310,10 @@ export interface Line {
   record?: RecordRow;
   progress?: { searched: number; total: number; found: number };
   end?: End;
-  error?: string;
+  /** Of a live tail: the number of matches that the node does not send. */
+  skipped?: number;
+  /** Of a live tail: the cursor that resumes after the lines so far. */
+  position?: string;
 }
 
 export interface Hit {
@@ -310,5 +354,4 @@ export interface Done {
   progress?: { done: number; total: number };
   done?: string;
   undo?: string;
-  error?: string;
 }

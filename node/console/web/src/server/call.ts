@@ -10,44 +10,76 @@ export class CallError extends Error {
   ) {
     super(message);
   }
+
+  /** Whether the same request may succeed later. */
+  get isTemporary(): boolean {
+    return this.status === 0 || this.status === 429 || this.status >= 500;
+  }
 }
 
-const TOKEN = 'millrace-token';
+export const asCallError = (failure: unknown): CallError =>
+  failure instanceof CallError ? failure : new CallError(0, failure instanceof Error ? failure.message : String(failure));
 
-/** Whether the node wants to know who asks. */
-export const signedOut = store(false);
+/** The pause before a failed request is repeated. */
+export const RETRY_MS = 2000;
 
 /** When the node answered last, by this browser's clock. */
 export const answeredAt = store(Date.now());
 
-/** The token of `millrace dev` stands after the `#` of its link, and stays in this tab. */
-export function takeToken(): void {
-  const token = new URLSearchParams(location.hash.slice(1)).get('token');
-  if (!token) return;
-  sessionStorage.setItem(TOKEN, token);
+const TOKEN = 'millrace-token';
+const FROM_LINK = 'millrace-token-from-link';
+
+/** The bearer token of `millrace dev`, from its link or for a password. It stays in this tab. */
+export const token = {
+  get: () => sessionStorage.getItem(TOKEN),
+  isFromLink: () => sessionStorage.getItem(FROM_LINK) === 'true',
+  set(value: string, fromLink: boolean) {
+    // A header cannot carry every character that may be pasted.
+    sessionStorage.setItem(TOKEN, value.replace(/[^!-~]/g, '?'));
+    sessionStorage.setItem(FROM_LINK, String(fromLink));
+  },
+  clear: () => [TOKEN, FROM_LINK].forEach((key) => sessionStorage.removeItem(key)),
+};
+
+/** Moves the token out of the address, and returns whether there was one. */
+export function takeToken(): boolean {
+  const value = new URLSearchParams(location.hash.slice(1)).get('token');
+  if (!value) return false;
+  token.set(value, true);
   history.replaceState(null, '', location.pathname + location.search);
+  return true;
 }
 
-export function setToken(token: string): void {
-  sessionStorage.setItem(TOKEN, token);
+let inFlight = new AbortController();
+let unauthorized: (refusal: CallError) => void = () => {};
+
+export function abortCalls(): void {
+  inFlight.abort();
+  inFlight = new AbortController();
+}
+
+export function onUnauthorized(listener: (refusal: CallError) => void): void {
+  unauthorized = listener;
 }
 
 export async function call(path: string, options: RequestInit = {}): Promise<Response> {
   const headers = new Headers(options.headers);
   headers.set('X-Millrace', '1');
-  const token = sessionStorage.getItem(TOKEN);
-  if (token) headers.set('Authorization', `Bearer ${token}`);
+  if (token.get()) headers.set('Authorization', `Bearer ${token.get()}`);
+  const signal = AbortSignal.any(options.signal ? [options.signal, inFlight.signal] : [inFlight.signal]);
   let response: Response;
   try {
-    response = await fetch(`/api/${path}`, { ...options, headers, cache: 'no-store' });
+    response = await fetch(`/api/${path}`, { ...options, headers, signal, cache: 'no-store' });
   } catch (failure) {
-    if (options.signal?.aborted) throw failure;
+    if (signal.aborted) throw failure;
     throw new CallError(0, 'The node is not responding.');
   }
   answeredAt.set(Date.now());
-  if (response.status === 401 && path !== 'session') signedOut.set(true);
-  if (!response.ok && response.status !== 304) throw await refusal(response);
-  return response;
+  if (response.ok || response.status === 304) return response;
+  const error = await refusal(response);
+  const isSignIn = path === 'session' && options.method === 'POST';
+  if (error.status === 401 && !isSignIn && !signal.aborted) unauthorized(error);
+  throw error;
 }
 
 async function refusal(response: Response): Promise<CallError> {
@@ -70,7 +102,7 @@ export async function post(path: string, body: unknown, signal?: AbortSignal): P
   });
 }
 
-/** Reads an answer that grows, one JSON object a line. */
+/** Reads an answer that grows, one JSON object a line. A line with an error is thrown. */
 export async function* lines<T>(response: Response): AsyncGenerator<T> {
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
@@ -78,7 +110,11 @@ export async function* lines<T>(response: Response): AsyncGenerator<T> {
     const { value, done } = await reader.read();
     const parts = (rest + (value ?? '')).split('\n');
     rest = done ? '' : parts.pop()!;
-    for (const part of parts) if (part.trim()) yield JSON.parse(part) as T;
+    for (const part of parts.filter((text) => text.trim())) {
+      const line = JSON.parse(part) as { error?: string };
+      if (line.error) throw new CallError(503, line.error);
+      yield line as T;
+    }
     if (done) return;
   }
 }

@@ -34,7 +34,7 @@ export interface Draft {
   headers: Header[];
 }
 
-export const EMPTY: Draft = { key: { text: null }, value: { text: null }, headers: [] };
+export const EMPTY: Draft = { key: { text: null }, value: { text: '' }, headers: [] };
 
 const SCHEMA_PREFIX = /^(\x00[^]{4}|\x01[^]{16})(?=\{)/;
 const CONTROL = /[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]/;

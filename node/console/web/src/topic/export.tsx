@@ -1,15 +1,16 @@
 import { useState } from 'preact/hooks';
+import type { View } from './view';
 import { to } from '../route';
 import { download } from '../server/call';
 import { plain } from '../words/plain';
 
 /** Saves what a search finds as a file. */
-export function Export({ topic, q, from }: { topic: string; q: string | null; from: number | null }) {
+export function Export({ view }: { view: View }) {
   const [state, setState] = useState('');
   const save = async (form: 'jsonl' | 'csv') => {
     setState('Exporting…');
     try {
-      await download(to('messages/export', { topic, q, from, form }), `${topic}.${form}`);
+      await download(to('messages/export', { ...view, form }), `${view.topic}.${form}`);
       setState('');
     } catch (failure) {
       setState(failure instanceof Error ? failure.message : String(failure));

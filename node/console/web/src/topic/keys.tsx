@@ -3,9 +3,10 @@ import { Command } from '../parts/copy';
 import { Flow } from '../parts/flow';
 import { Bar, Say, Units } from '../parts/marks';
 import { LongBody, Row, useSight } from '../parts/rows';
+import { Answer, Listing } from '../parts/states';
 import { to, toTopic } from '../route';
 import type { HotKeys, Topic, TopicPartition } from '../server/answers';
-import { usePolled } from '../server/poll';
+import { usePolled } from '../server/query';
 import { bytes, digits, percent } from '../words/numbers';
 import { plain } from '../words/plain';
 
@@ -14,24 +15,29 @@ const ROW_PX = 31;
 const HOT = 1.5;
 
 export function Keys({ topic }: { topic: Topic }) {
-  const hot = usePolled<HotKeys>(to('topic/keys', { name: topic.name }), 10_000).data;
+  const answer = usePolled<HotKeys>(to('topic/keys', { name: topic.name }), { everyMs: 5000 });
+  const hot = answer.data;
   return (
     <>
       {topic.flow && <Flow flow={topic.flow} above="Produced" below="Consumed" />}
       {hot?.sentence && <p class="lead">{plain(hot.sentence)}</p>}
       {hot?.idle && <p class="lead">{hot.idle} Shares are based on stored records.</p>}
-      <div class={hot?.keys.length ? 'two uneven' : undefined}>
+      <div class="two uneven">
         <section>
           <h2>Partitions</h2>
           <Partitions topic={topic} hot={hot} />
         </section>
-        {hot && hot.keys.length > 0 && (
-          <section>
-            <h2>Busiest keys</h2>
-            <KeyTable topic={topic.name} keys={hot.keys} />
-            <p class="soft">{hot.accuracy}</p>
-          </section>
-        )}
+        <section>
+          <h2>Busiest keys</h2>
+          <Answer of={answer}>
+            {({ keys, coverage, accuracy }) => (
+              <Listing coverage={coverage} count={keys.length} none="No key has a notable share of the recent traffic.">
+                <KeyTable topic={topic.name} keys={keys} />
+                <p class="soft">{accuracy}</p>
+              </Listing>
+            )}
+          </Answer>
+        </section>
       </div>
       {hot && hot.cures.length > 0 && <Cures cures={hot.cures} />}
     </>
@@ -79,7 +85,6 @@ function Partitions({ topic, hot }: { topic: Topic; hot: HotKeys | undefined }) 
       <LongBody
         sight={sight}
         count={partitions.length}
-        height={ROW_PX}
         row={(i) => {
           const p = partitions[i]!;
           const share = shares[p.partition] ?? 0;
@@ -90,7 +95,7 @@ function Partitions({ topic, hot }: { topic: Topic; hot: HotKeys | undefined }) 
               </td>
               <td>
                 <Bar share={share / scale} even={even / scale} />
-                {share > HOT * even ? <b>{percent(share)}</b> : percent(share)}
+                {p.end === undefined ? 'unknown' : share > HOT * even ? <b>{percent(share)}</b> : percent(share)}
               </td>
               <td class="n wide-only">{p.leader === undefined || p.leader < 0 ? <Say level="bad">none</Say> : p.leader}</td>
               <td class="n wide-only">
@@ -126,9 +131,9 @@ function KeyTable({ topic, keys }: { topic: string; keys: HotKeys['keys'] }) {
       </thead>
       <tbody>
         {keys.map((key) => (
-          <Row key={key.key}>
+          <Row key={`${key.partition} ${key.query ?? key.key}`}>
             <td class="mono name-cell">
-              <a href={toTopic(topic, 'messages', { q: `key:${key.key}` })}>{plain(key.key)}</a>
+              {key.query ? <a href={toTopic(topic, 'messages', { q: key.query })}>{plain(key.key)}</a> : plain(key.key)}
             </td>
             <td class="n">
               {percent(key.ofTopic)} <span class="soft">± {(100 * key.ofTopicError).toFixed(1)}</span>

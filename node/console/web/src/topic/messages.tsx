@@ -1,133 +1,67 @@
-/** Records of all partitions: searched, followed, opened, sent again. */
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { columnsOf } from './columns';
+/** The Messages tab: the controls of the view, and its actions. */
+import { useState } from 'preact/hooks';
 import { Export } from './export';
-import { Ended, Nothing, Progress } from './progress';
-import { RecordPanel } from './record';
-import { RecordTable } from './record-table';
-import { useSearch, type Question, type Search } from './search';
+import { SearchResults } from './search-results';
 import { SendBack, SendDialog } from './send';
-import { SinceField, sinceMs } from './since';
-import { onKey } from '../keys';
+import { SinceField } from './since';
+import { TailResults } from './tail-results';
+import { useView } from './view';
+import { useOutcomes } from '../parts/outcome';
 import { go, usePlace, withQuery } from '../route';
+import type { Topic } from '../server/answers';
 import { nodeNow } from '../session';
 
-const DEAD_LETTERS = /\b(dlq|dlt|dead[-_.]?letters?)\b/i;
+/** For dead letters without headers, which the node cannot recognize. */
+const DEAD_LETTER_NAME = /dlq|dlt|dead[-_.]?letter/i;
 
-export function Messages({ topic }: { topic: string }) {
+export function Messages({ topic, details }: { topic: string; details: Topic | undefined }) {
   const { query } = usePlace();
-  const at = query.get('at');
-  const follow = query.get('follow') === '1';
-  const [typing, setTyping] = useState(false);
-  // A record that the address names begins the list; one that is opened later does not move it.
-  const [start, setStart] = useState(query.get('q') ? null : at);
-  const question: Question = {
-    topic,
-    q: query.get('q'),
-    from: sinceMs(query.get('since'), nodeNow()),
-    to: null,
-    at: start,
-    follow,
-    order: !follow && query.get('order') === 'oldest' ? 'oldest' : null,
-  };
-  const search = useSearch(question, typing);
-  const field = useRef<HTMLInputElement>(null);
-  useKeys(search, at);
-
-  const ask = (q: string) => {
-    setTyping(true);
-    setStart(null);
-    go(withQuery({ q, at: null }), true);
-  };
+  const [refreshes, setRefreshes] = useState(0);
+  const view = useView(topic, query, refreshes + useOutcomes().changes);
+  const tail = query.has('follow');
+  const live = query.get('follow') === '1';
+  const change = (parameters: Record<string, string | null>) => go(withQuery({ ...parameters, start: null, at: null }), true);
   return (
     <>
       <div class="line">
         <input
           type="search"
-          ref={field}
           class="ask"
-          value={question.q ?? ''}
+          value={view.q ?? ''}
           placeholder="text   key:DFW   delay > 60   a OR b   /regex/   p:1 o:5396"
           aria-label="Search all partitions"
           spellcheck={false}
-          onInput={(event) => ask(event.currentTarget.value)}
+          onInput={(event) => change({ q: event.currentTarget.value })}
         />
-        <SinceField since={query.get('since')} now={nodeNow()} choose={(since) => go(withQuery({ since }), true)} />
-        <select
-          aria-label="Order"
-          value={question.order ?? ''}
-          disabled={follow}
-          onChange={(event) => {
-            setStart(null);
-            go(withQuery({ order: event.currentTarget.value || null, at: null }), true);
-          }}
-        >
-          <option value="">Newest first</option>
-          <option value="oldest">Oldest first</option>
-        </select>
-        <button
-          aria-pressed={follow}
-          onClick={() => {
-            setStart(null);
-            go(withQuery({ follow: follow ? null : '1', at: null }), true);
-          }}
-        >
+        {!tail && (
+          <>
+            <SinceField since={query.get('since')} now={nodeNow()} choose={(since) => change({ since })} />
+            <select aria-label="Order" value={view.order ?? ''} onChange={(event) => change({ order: event.currentTarget.value })}>
+              <option value="">Newest first</option>
+              <option value="oldest">Oldest first</option>
+            </select>
+          </>
+        )}
+        <button aria-pressed={live} title={live ? 'Pause' : undefined} onClick={() => change({ follow: live ? 'paused' : '1' })}>
           Follow live
         </button>
-        <Export topic={topic} q={question.q} from={question.from} />
+        {!tail && <Export key={JSON.stringify(view)} view={view} />}
         <a class="button" href={withQuery({ do: 'send', at: null })}>
           Send…
         </a>
-        {DEAD_LETTERS.test(topic) && (
+        {(details?.deadLetters || DEAD_LETTER_NAME.test(topic)) && !tail && (
           <a class="button" href={withQuery({ do: 'send-back' })}>
             Send back…
           </a>
         )}
       </div>
-      <Progress search={search} question={question} newest={() => (setStart(null), go(withQuery({ at: null }), true))} />
-      <div class={at ? 'split' : undefined}>
-        <div class="found">
-          {search.rows.length > 0 ? (
-            <RecordTable
-              rows={search.rows}
-              columns={columnsOf(search.rows, roomForFields(at !== null))}
-              open={at}
-              q={question.q}
-            />
-          ) : (
-            !search.running && !search.error && <Nothing question={question} />
-          )}
-          {search.end && !search.running && <Ended end={search.end} more={search.more} />}
-        </div>
-        {at && <RecordPanel key={at} topic={topic} at={at} />}
-      </div>
-      {query.get('do') === 'send' && <SendDialog topic={topic} at={at} close={() => go(withQuery({ do: null }))} />}
-      {query.get('do') === 'send-back' && <SendBack from={topic} q={question.q} close={() => go(withQuery({ do: null }))} />}
+      {tail ? (
+        <TailResults topic={topic} q={view.q} paused={!live} />
+      ) : (
+        <SearchResults view={view} partitions={details?.partitions} refresh={() => setRefreshes((n) => n + 1)} />
+      )}
+      {query.get('do') === 'send' && <SendDialog topic={topic} at={query.get('at')} />}
+      {query.get('do') === 'send-back' && !tail && <SendBack view={view} />}
     </>
   );
-}
-
-/** What time, partition, offset and key leave, and the open record. */
-function roomForFields(open: boolean): number {
-  if (innerWidth <= 760) return innerWidth - 170;
-  return Math.min(innerWidth - 64, 1296) - 340 - (open && innerWidth > 1000 ? 436 : 0);
-}
-
-/** With a record open, `j` and `k` open the next ones; `s` sends it again. */
-function useKeys(search: Search, at: string | null): void {
-  useEffect(() => {
-    if (!at) return;
-    const step = (by: number) => {
-      const i = search.rows.findIndex((row) => `${row.partition}.${row.offset}` === at);
-      const next = search.rows[i + by];
-      if (next) go(withQuery({ at: `${next.partition}.${next.offset}` }), true);
-    };
-    const taken = [
-      onKey('j', () => step(1)),
-      onKey('k', () => step(-1)),
-      onKey('s', () => go(withQuery({ do: 'send' }))),
-      onKey('Escape', () => go(withQuery({ at: null }))),
-    ];
-    return () => taken.forEach((back) => back());
-  }, [at, search.rows]);
 }

@@ -9,6 +9,16 @@ export function RecordEditor({ draft, change, focus }: { draft: Draft; change: (
     <>
       <PartField label="Key" part={draft.key} change={(key) => change({ ...draft, key })} />
       <PartField label="Value" part={draft.value} rows={5} focus={focus} change={(value) => change({ ...draft, value })} />
+      {!draft.value.locked && (
+        <label class="check full">
+          <input
+            type="checkbox"
+            checked={draft.value.text === null}
+            onChange={(event) => change({ ...draft, value: { text: event.currentTarget.checked ? null : '', edited: true } })}
+          />{' '}
+          Tombstone (null)
+        </label>
+      )}
       {headers.map(({ name, value }, i) => (
         <div key={i} class="header-fields" role="group" aria-label={`Header ${i + 1}`}>
           <label class="full">

@@ -1,11 +1,10 @@
 import { cell, fitsColumns, widthOf, type Column } from './columns';
 import { LongBody, Row, useSight } from '../parts/rows';
-import { withQuery } from '../route';
+import { here, withQuery } from '../route';
 import type { RecordRow } from '../server/answers';
-import { useStore } from '../store';
 import { digits } from '../words/numbers';
 import { plain } from '../words/plain';
-import { clock, day, localTime, millis, today, zone } from '../words/time';
+import { clock, day, millis, today, zone } from '../words/time';
 
 const ROW_PX = 31;
 
@@ -20,7 +19,8 @@ export function RecordTable({ rows, columns, open, q }: Shown) {
   const sight = useSight(rows.length, ROW_PX);
   const days = rows.length > 0 && !(today(rows[0]!.time) && today(rows.at(-1)!.time));
   const words = wordsOf(q);
-  useStore(localTime);
+  // Opening a record pauses a live tail.
+  const follow = here().query.has('follow') ? 'paused' : null;
   return (
     <table class="long records">
       <colgroup>
@@ -48,14 +48,13 @@ export function RecordTable({ rows, columns, open, q }: Shown) {
       <LongBody
         sight={sight}
         count={rows.length}
-        height={ROW_PX}
         row={(i) => {
           const row = rows[i]!;
           const at = `${row.partition}.${row.offset}`;
           return (
             <Row key={at} open={at === open}>
               <td class="mono">
-                <a href={withQuery({ at, follow: null })} title={`Partition ${row.partition}, offset ${row.offset}`}>
+                <a href={withQuery({ at, follow })} title={`Partition ${row.partition}, offset ${row.offset}`}>
                   {days && `${day(row.time)} `}
                   {clock(row.time)}
                   <span class="wide-only">{millis(row.time).slice(8)}</span>
@@ -63,7 +62,7 @@ export function RecordTable({ rows, columns, open, q }: Shown) {
               </td>
               <td class="n wide-only">{row.partition}</td>
               <td class="n wide-only">{digits(row.offset)}</td>
-              <td class="mono">
+              <td class="mono name-cell">
                 <Marked text={row.key.form === 'null' ? '–' : plain(row.key.text ?? (row.key.masked ? '••••' : ''))} words={words} />
               </td>
               {fitsColumns(row, columns) ? (
@@ -85,7 +84,7 @@ export function RecordTable({ rows, columns, open, q }: Shown) {
   );
 }
 
-/** A long key is cut where a phone has no room for it. */
+/** A long key wraps where a phone has no room for it. */
 function keyWidth(rows: RecordRow[]): number {
   const keys = rows.slice(0, 50).map((row) => row.key.text ?? '');
   return Math.min(widthOf(keys, 'Key'), innerWidth <= 760 ? 96 : 260);

@@ -5,11 +5,10 @@ import { Say } from '../parts/marks';
 import { Answer } from '../parts/states';
 import { to, toTopic, usePlace, withQuery } from '../route';
 import type { RecordRow, Value } from '../server/answers';
-import { usePolled } from '../server/poll';
-import { useStore } from '../store';
+import { usePolled } from '../server/query';
 import { digits, size } from '../words/numbers';
 import { plain, plainLines } from '../words/plain';
-import { day, localTime, millis, zone } from '../words/time';
+import { day, millis, zone } from '../words/time';
 
 const FORMS = ['json', 'text', 'hex', 'avro', 'protobuf'] as const;
 const NAMES: Record<string, string> = {
@@ -25,7 +24,7 @@ export function RecordPanel({ topic, at }: { topic: string; at: string }) {
   const as = usePlace().query.get('as');
   // Not in the address: who shows masked values does it himself, since each time is noted.
   const [unmask, setUnmask] = useState(false);
-  const answer = usePolled<{ record: RecordRow }>(to('message', { topic, at, as, unmask: unmask ? 1 : null }), 0);
+  const answer = usePolled<{ record: RecordRow }>(to('message', { topic, at, as, unmask: unmask ? 1 : null }), { everyMs: 0 });
   const [partition, offset] = at.split('.');
   return (
     <aside class="record" aria-label="Record">
@@ -56,16 +55,13 @@ export function RecordPanel({ topic, at }: { topic: string; at: string }) {
 
 function Whole({ topic, record }: { topic: string; record: RecordRow }) {
   const { key, value, headers, time, timeOf } = record;
-  useStore(localTime);
   return (
     <>
       <div class="line">
         <a class="button" href={withQuery({ do: 'send' })}>
           Resend… <kbd>s</kbd>
         </a>
-        {key.text && key.form !== 'hex' && !/\s/.test(key.text) && (
-          <a href={toTopic(topic, 'messages', { q: `key:${key.text}` })}>Records with this key</a>
-        )}
+        {record.keyQuery && <a href={toTopic(topic, 'messages', { q: record.keyQuery })}>Records with this key</a>}
       </div>
       {record.transaction && (
         <p>

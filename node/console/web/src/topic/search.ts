@@ -1,97 +1,83 @@
-/** A search as it runs: findings come as a stream, and leaving the page ends the node's work. */
-import { useEffect, useRef, useState } from 'preact/hooks';
+/** The records of a view, page by page. */
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { stream, typingDelayMs } from './stream';
+import type { View } from './view';
 import { to } from '../route';
-import type { End, Line, RecordRow } from '../server/answers';
-import { call, lines } from '../server/call';
+import type { End, RecordRow } from '../server/answers';
+import { RETRY_MS, type CallError } from '../server/call';
+import { nodeNow } from '../session';
 
-export interface Question {
-  topic: string;
-  q: string | null;
-  from: number | null;
-  to: number | null;
-  /** The record that the list begins with, `P.OFFSET`. */
-  at: string | null;
-  follow: boolean;
-  order: 'oldest' | null;
+interface Progress {
+  searched: number;
+  total: number;
 }
 
-interface State {
+export interface Search {
   rows: RecordRow[];
-  progress?: Line['progress'];
+  /** The counts cover all pages. */
+  progress?: Progress;
+  /** Missing while the search runs, and after it was stopped or has failed. */
   end?: End;
   running: boolean;
-  error?: string;
+  error?: CallError;
+  /** When the first page was requested. */
+  readAt: number;
 }
 
-export interface Search extends State {
-  stop: () => void;
-  more: () => void;
+const PAGE = 200;
+
+/** The node counts only the records after the cursor. */
+function overall(before: Progress | undefined, page: Progress): Progress {
+  const total = Math.max(before?.total ?? 0, page.total);
+  return { total, searched: Math.max(before?.searched ?? 0, total - (page.total - page.searched)) };
 }
 
-const LIMIT = 200;
-/** A live tail keeps these; a search ends at `LIMIT` an answer. */
-const KEPT = 1000;
-const DRAW_MS = 100;
+export function useSearch(view: View): Search & { stop: () => void; more: () => void } {
+  const [, draw] = useState(0);
+  // The state belongs to one view, so that no row can appear under another.
+  const run = useMemo(() => ({ search: { rows: [], running: true, readAt: nodeNow() } as Search, cancel: () => {} }), [view]);
 
-export function useSearch(question: Question, typing: boolean): Search {
-  const [state, setState] = useState<State>({ rows: [], running: true });
-  /** Ends the search that runs now. */
-  const end = useRef(() => {});
-
-  const begin = (before: State, delay: number) => {
-    end.current();
-    const stop = new AbortController();
-    const now: State = { ...before, running: true, end: undefined, error: undefined };
-    let drawn = 0;
-    const draw = () => {
-      clearTimeout(drawn);
-      drawn = 0;
-      setState({ ...now, rows: now.rows.slice() });
-    };
-    const timer = setTimeout(async () => {
-      try {
-        for await (const line of lines<Line>(await call(address(question, before.end?.cursor), { signal: stop.signal }))) {
-          take(line, now, question.follow);
-          drawn ||= window.setTimeout(draw, DRAW_MS);
-        }
-      } catch (failure) {
-        if (stop.signal.aborted) return;
-        now.error = failure instanceof Error ? failure.message : String(failure);
-      }
-      now.running = false;
-      draw();
-    }, delay);
-    end.current = () => {
-      clearTimeout(timer);
-      clearTimeout(drawn);
-      stop.abort();
-    };
+  const loadPage = (before: Search, delayMs: number) => {
+    const cursor = before.end?.cursor;
+    const now: Search = { ...before, rows: [...before.rows], running: true, end: undefined };
+    // A page may read the end of the page before it again, so sums would be too high.
+    const atLeast = (count: 'unreadable' | 'truncated', end: End) => Math.max(before.end?.[count] ?? 0, end[count] ?? 0);
+    run.cancel = stream(to('messages', { ...view, limit: PAGE, cursor }), delayMs, {
+      line({ record, progress, end }) {
+        if (record) now.rows.push(record);
+        if (progress) now.progress = overall(before.progress, progress);
+        if (end) now.end = { ...end, unreadable: atLeast('unreadable', end), truncated: atLeast('truncated', end) };
+      },
+      end(error) {
+        Object.assign(now, { running: false, error });
+        // A search that the node has begun and then failed may be long, so only the user repeats it.
+        if (error?.status === 0 || (error?.isTemporary && now.progress === before.progress)) loadPage(before, RETRY_MS);
+      },
+      draw() {
+        run.search = { ...now, rows: [...now.rows] };
+        draw((n) => n + 1);
+      },
+    });
   };
 
-  // The rows of the question before stay until the first ones of this are there.
-  useEffect(() => {
-    begin({ rows: [], running: true }, typing ? 250 : 0);
-    return () => end.current();
-  }, [JSON.stringify(question)]);
+  useLayoutEffect(() => {
+    loadPage(run.search, typingDelayMs());
+    return () => run.cancel();
+  }, [run]);
 
-  const stop = () => {
-    end.current();
-    setState((now) => ({ ...now, running: false }));
+  const setRunning = (running: boolean) => {
+    run.search = { ...run.search, running, end: undefined };
+    draw((n) => n + 1);
   };
-  return { ...state, stop, more: () => begin(state, 0) };
-}
-
-function address({ follow, ...question }: Question, cursor: string | undefined): string {
-  const start = cursor ? { at: null, cursor } : { follow: follow ? 1 : null };
-  return to('messages', { ...question, limit: LIMIT, ...start });
-}
-
-function take(line: Line, now: State, follow: boolean): void {
-  if (line.record && follow) {
-    now.rows.unshift(line.record);
-    now.rows.length = Math.min(now.rows.length, KEPT);
-  } else if (line.record) now.rows.push(line.record);
-  if (line.progress) now.progress = line.progress;
-  if (line.end) now.end = line.end;
-  if (line.error) now.error = line.error;
+  return {
+    ...run.search,
+    stop() {
+      run.cancel();
+      setRunning(false);
+    },
+    more() {
+      loadPage(run.search, 0);
+      setRunning(true);
+    },
+  };
 }

@@ -1,29 +1,33 @@
 /** Records written by hand: a new one, the open one again, and dead letters back to their topic. */
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { draftOf, EMPTY, requestOf, type Draft, type StoredDraft } from './draft';
 import { RecordEditor } from './record-editor';
+import { Bounds } from './search-results';
+import { isFiltered, type View } from './view';
 import { ChangeDialog } from '../parts/plan';
 import { Answer } from '../parts/states';
 import { to } from '../route';
-import { usePolled } from '../server/poll';
-
-interface Close {
-  close: () => void;
-}
+import { usePolled } from '../server/query';
+import { plain } from '../words/plain';
 
 /** @param at the record that is sent again, `P.OFFSET`; null for a new one */
-export function SendDialog({ topic, at, close }: Close & { topic: string; at: string | null }) {
-  const original = usePolled<{ draft: StoredDraft }>(at && to('message', { topic, at, draft: 1 }), 0);
+export function SendDialog({ topic, at }: { topic: string; at: string | null }) {
+  const original = usePolled<{ draft: StoredDraft }>(at && to('message', { topic, at, draft: 1 }), { everyMs: 0 });
   const [target, setTarget] = useState(topic);
   const [edited, setEdited] = useState<Draft | undefined>(at ? undefined : EMPTY);
   const draft = edited ?? (original.data && draftOf(original.data.draft));
-  const fields = draft && (at || draft.value.edited) && requestOf(draft);
+  const ask = () => {
+    if (!draft) return 'The record is not loaded.';
+    if (!target.trim()) return 'Enter a topic.';
+    if (!at && !draft.value.edited) return 'Enter a value, or select the tombstone.';
+    const fields = requestOf(draft);
+    return fields ? { kind: 'send', topic: target, ...(at && { from: { topic, at } }), ...fields } : 'Correct the invalid hex.';
+  };
   return (
     <ChangeDialog
       title={at ? `Resend: partition ${at.replace('.', ', offset ')}` : 'Send a record'}
       verb="Send 1 record"
-      ask={target && fields ? { kind: 'send', topic: target, ...(at && { from: { topic, at } }), ...fields } : null}
-      close={close}
+      ask={ask()}
     >
       <div class="fields">
         <label>
@@ -36,17 +40,22 @@ export function SendDialog({ topic, at, close }: Close & { topic: string; at: st
   );
 }
 
-export function SendBack({ from, q, close }: Close & { from: string; q: string | null }) {
+export function SendBack({ view }: { view: View }) {
   const [target, setTarget] = useState('');
-  const [onlyFound, setOnlyFound] = useState(q !== null);
-  useEffect(() => setOnlyFound(q !== null), [q]);
+  const { topic, q, from, at, order } = view;
+  const selection = { ...(q && { q }), ...(from !== null && { since: from }), ...(at && { at, order }) };
   return (
     <ChangeDialog
-      title={`Send the records of ${from} back`}
+      title={`Send the records of ${topic} back`}
       verb="Send back"
-      ask={{ kind: 'send-back', from, ...(target && { to: target }), ...(onlyFound && q && { q }) }}
-      close={close}
+      ask={{ kind: 'send-back', from: topic, ...(target.trim() && { to: target }), ...selection }}
     >
+      {isFiltered(view) && (
+        <p>
+          Only the records of this view are sent. {q && `Matching ${plain(q)}. `}
+          <Bounds view={view} />
+        </p>
+      )}
       <div class="fields">
         <label>
           Target topic
@@ -57,12 +66,6 @@ export function SendBack({ from, q, close }: Close & { from: string; q: string |
             spellcheck={false}
           />
         </label>
-        {q && (
-          <label class="check">
-            <input type="checkbox" checked={onlyFound} onChange={(e) => setOnlyFound(e.currentTarget.checked)} /> Only those that
-            match {q}
-          </label>
-        )}
       </div>
     </ChangeDialog>
   );

@@ -1,11 +1,10 @@
 /** A topic's settings, and the actions that empty or delete it. */
 import { ChangeDialog } from '../parts/plan';
 import { SettingsTable } from '../parts/settings';
-import { go, to, usePlace, withQuery } from '../route';
+import { to, usePlace, withQuery } from '../route';
 
 export function Settings({ topic: name }: { topic: string }) {
   const doing = usePlace().query.get('do');
-  const close = () => go(withQuery({ do: null }));
   return (
     <>
       <SettingsTable call={to('topic/settings', { name })} own="topic" request={{ kind: 'set', topic: name }}>
@@ -16,10 +15,8 @@ export function Settings({ topic: name }: { topic: string }) {
           Delete topic…
         </a>
       </SettingsTable>
-      {doing === 'empty' && <ChangeDialog title={`Empty ${name}`} verb="Empty topic" ask={{ kind: 'empty-topic', name }} close={close} />}
-      {doing === 'delete' && (
-        <ChangeDialog title={`Delete ${name}`} verb="Delete topic" ask={{ kind: 'delete-topic', name }} close={close} />
-      )}
+      {doing === 'empty' && <ChangeDialog title={`Empty ${name}`} verb="Empty topic" ask={{ kind: 'empty-topic', name }} />}
+      {doing === 'delete' && <ChangeDialog title={`Delete ${name}`} verb="Delete topic" ask={{ kind: 'delete-topic', name }} />}
     </>
   );
 }

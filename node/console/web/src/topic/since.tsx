@@ -1,5 +1,5 @@
 /** From when on records are shown, as it stands in the address: '1h', 'today', or a time in ms. */
-import { fieldTime, fieldValue, localTime } from '../words/time';
+import { fieldTime, fieldValue, startOfDay } from '../words/time';
 
 const HOUR_MS = 3_600_000;
 
@@ -14,11 +14,10 @@ export const CHOICES = [
 export function sinceMs(since: string | null, now: number): number | null {
   if (!since) return null;
   const hours = /^(\d+)h$/.exec(since);
-  // A whole minute, so that the same page asks the same question.
+  // A whole minute, as the page shows it.
   if (hours) return Math.floor((now - Number(hours[1]) * HOUR_MS) / 60_000) * 60_000;
-  if (since === 'today') return localTime.get() ? new Date(now).setHours(0, 0, 0, 0) : now - (now % (24 * HOUR_MS));
-  const at = Number(since);
-  return Number.isFinite(at) ? at : null;
+  if (since === 'today') return startOfDay(now);
+  return /^\d{1,14}$/.test(since) ? Number(since) : null;
 }
 
 export function SinceField({
@@ -30,14 +29,14 @@ export function SinceField({
   now: number;
   choose: (since: string | null) => void;
 }) {
-  const exact = since !== null && /^\d+$/.test(since);
+  const exact = since !== null && /^\d{1,14}$/.test(since);
   return (
     <>
       <select
         aria-label="From"
         value={exact ? 'at' : (since ?? '')}
         onChange={(event) =>
-          choose(event.currentTarget.value === 'at' ? String(now - HOUR_MS) : event.currentTarget.value || null)
+          choose(event.currentTarget.value === 'at' ? String(sinceMs('1h', now)) : event.currentTarget.value || null)
         }
       >
         {CHOICES.map(([value, words]) => (

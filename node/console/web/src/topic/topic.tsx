@@ -2,13 +2,13 @@
 import { Keys } from './keys';
 import { Messages } from './messages';
 import { Settings } from './settings';
-import { ChangeRows } from '../pages/change-rows';
+import { Changes } from '../pages/changes';
 import { GroupTable } from '../pages/group-table';
 import { Say } from '../parts/marks';
-import { Answer, Empty } from '../parts/states';
+import { Answer, Listing } from '../parts/states';
 import { to, toTopic } from '../route';
-import type { Change, Topic as Figures } from '../server/answers';
-import { usePolled, type Polled } from '../server/poll';
+import type { Topic as Figures } from '../server/answers';
+import { usePolled, type Polled } from '../server/query';
 import { count, many, size } from '../words/numbers';
 import { plain } from '../words/plain';
 
@@ -34,7 +34,13 @@ export function Topic({ name, tab }: { name: string; tab: string }) {
   return (
     <>
       <h1>{plain(name)}</h1>
-      <Sentence of={figures.data} />
+      {figures.error ? (
+        <p class="soft">
+          <Say level="warn">The topic’s state is unknown.</Say> {plain(figures.error.message)}
+        </p>
+      ) : (
+        <Sentence of={figures.data} />
+      )}
       <nav class="tabs" aria-label="Topic">
         {tabs.map(([at, title]) => (
           <a key={at} href={toTopic(name, at)} aria-current={at === tab ? 'page' : undefined}>
@@ -54,7 +60,11 @@ function Tab({ name, tab, figures }: { name: string; tab: string; figures: Polle
     case 'groups':
       return (
         <Answer of={figures}>
-          {(topic) => (topic.groups.length ? <GroupTable groups={topic.groups} /> : <Empty>No consumer groups.</Empty>)}
+          {({ groups, groupsCoverage }) => (
+            <Listing coverage={groupsCoverage} count={groups.length} none="No consumer groups.">
+              <GroupTable groups={groups} />
+            </Listing>
+          )}
         </Answer>
       );
     case 'settings':
@@ -62,7 +72,7 @@ function Tab({ name, tab, figures }: { name: string; tab: string; figures: Polle
     case 'changes':
       return <Changes topic={name} />;
     default:
-      return <Messages topic={name} key={name} />;
+      return <Messages topic={name} details={figures.data} />;
   }
 }
 
@@ -91,9 +101,4 @@ function Sentence({ of }: { of: Figures | undefined }) {
       {of.bytesPerDay ? `, grows by ${size(of.bytesPerDay)} a day.` : of.bytes !== undefined && '.'}
     </p>
   );
-}
-
-function Changes({ topic }: { topic: string }) {
-  const answer = usePolled<{ rows: Change[] }>(to('changes', { q: topic }), 10_000);
-  return <Answer of={answer}>{({ rows }) => <ChangeRows changes={rows} />}</Answer>;
 }

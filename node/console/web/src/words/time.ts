@@ -41,6 +41,8 @@ export function day(at: number): string {
 const sameYear = (at: number) => shifted(at).getUTCFullYear() === shifted(Date.now()).getUTCFullYear();
 export const today = (at: number): boolean => iso(at, 0, 10) === iso(Date.now(), 0, 10);
 
+export const startOfDay = (at: number): number => (localTime.get() ? new Date(at).setHours(0, 0, 0, 0) : at - (at % 86_400_000));
+
 /** Hours and minutes of today, else the day, too. */
 export const moment = (at: number): string => (today(at) ? minutes(at) : `${day(at)} ${minutes(at)}`);
 

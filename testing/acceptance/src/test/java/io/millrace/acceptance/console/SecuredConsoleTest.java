@@ -171,7 +171,7 @@ class SecuredConsoleTest {
           },
           done -> done);
 
-      assertThat(browsing.join()).hasSize(7);
+      assertThat(browsing.join()).hasSize(8);
       assertThat(CLUSTER.node(1).output()).doesNotContain(SECRET, "eyJ");
       return browsing.join().stream().map(Browser.Check::asTest).toList();
     }
