@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.metadata.broker.BrokerIdentity;
 import io.millrace.metadata.broker.BrokerLifecycle;
@@ -236,7 +237,8 @@ public final class QuorumNode {
                 cordoned(config, logDirs),
                 config.getString(ServerConfigs.BROKER_RACK_CONFIG),
                 previousBrokerEpoch,
-                unstable(config)),
+                unstable(config),
+                AddedTopicSettings.cachesWrites(config.originals())),
             intervalMs,
             session);
     raft.reportPlainWrites(lifecycle.plainWrites()::areRecent);

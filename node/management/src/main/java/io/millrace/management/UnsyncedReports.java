@@ -1,5 +1,14 @@
 package io.millrace.management;
 
+import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.partitioningBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.Comparator.comparingInt;
+import io.millrace.metadata.broker.BrokerIdentity;
+import io.millrace.metadata.config.AddedTopicSettings;
+import org.apache.kafka.common.config.ConfigResource;
+import java.util.stream.Stream;
+import java.util.Map;
 import io.millrace.admin.report.UnsyncedBrokers;
 import io.millrace.config.ConfigView;
 import io.millrace.log.config.LogConfig;
@@ -13,17 +22,39 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.Replicas;
 
-/// Serves `unsynced-brokers`. This node's static settings stand in for those of the other brokers.
+/// Serves `unsynced-brokers`. This node's static flush settings stand in for the other brokers'.
 public record UnsyncedReports(ConfigView configs, Supplier<MetadataImage> image) {
 
   public void register(OperationRegistry registry) {
     registry.read(
         UnsyncedBrokers.OPERATION,
-        (_, _) -> CompletableFuture.completedFuture(new UnsyncedBrokers(brokers())));
+        (_, _) -> CompletableFuture.completedFuture(report()));
   }
 
-  List<Integer> brokers() {
+  UnsyncedBrokers report() {
     MetadataImage now = image.get();
+    Map<Boolean, List<Integer>> byCaching =
+        now.cluster().brokers().values().stream()
+            .filter(Capability.SYNCED_WRITES::isIn)
+            .sorted(comparingInt(BrokerRegistration::id))
+            .collect(
+                partitioningBy(this::cachesByDefault, mapping(BrokerRegistration::id, toList())));
+    return new UnsyncedBrokers(
+        olderBrokers(now),
+        byCaching.getOrDefault(true, List.of()),
+        byCaching.getOrDefault(false, List.of()));
+  }
+
+  private boolean cachesByDefault(BrokerRegistration broker) {
+    return Stream.of(String.valueOf(broker.id()), "")
+        .map(name -> configs.stored(new ConfigResource(ConfigResource.Type.BROKER, name)))
+        .filter(settings -> settings.containsKey(LogConfig.WRITE_CACHING))
+        .findFirst()
+        .map(AddedTopicSettings::cachesWrites)
+        .orElseGet(() -> BrokerIdentity.writeCaching(broker));
+  }
+
+  private List<Integer> olderBrokers(MetadataImage now) {
     return now.cluster().brokers().values().stream()
         .filter(broker -> !Capability.SYNCED_WRITES.isIn(broker))
         .map(BrokerRegistration::id)

@@ -1,5 +1,7 @@
 package io.millrace.cli.topic;
 
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
+import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.admin.api.ManagementClient;
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.health.Observation;
@@ -20,6 +22,8 @@ import org.apache.kafka.common.config.TopicConfig;
 record TopicDurability(boolean syncsBeforeAck, String text) {
   private static final int TIMEOUT_MS = 10_000;
   private static final TopicDurability SYNCED = new TopicDurability(true, "yes");
+  private static final String CACHING = LogConfig.WRITE_CACHING + "=true";
+  private static final TopicDurability CACHED = new TopicDurability(false, "no (" + CACHING + ")");
 
   /// Blocks.
   static Observation<UnsyncedBrokers> unsyncedBrokers(Admin admin) {
@@ -37,14 +41,26 @@ record TopicDurability(boolean syncsBeforeAck, String text) {
         config = config.with(key, value);
       }
     }
-    if (!config.syncsBeforeAck()) {
-      return new TopicDurability(false, "no (" + LogConfig.WRITE_CACHING + "=true)");
-    }
     if (config.flushesEachAppend()) {
       return SYNCED;
     }
+    // The settings show the default of the broker that responded, which other brokers may not share.
+    boolean followsBrokers =
+        !AddedTopicSettings.alwaysSyncs(topic.name())
+            && !(settings.get(LogConfig.WRITE_CACHING) instanceof ConfigEntry entry
+                && entry.source() == ConfigSource.DYNAMIC_TOPIC_CONFIG);
+    if (followsBrokers && unsynced instanceof Observation.Known<UnsyncedBrokers>(var all)) {
+      List<Integer> caching = replicasOn(topic, all.caching());
+      if (caching.isEmpty()) {
+        return ofOlderReplicas(topic, all);
+      }
+      return replicasOn(topic, all.syncing()).isEmpty() ? CACHED : notOn(caching, CACHING);
+    }
+    if (!config.syncsBeforeAck()) {
+      return CACHED;
+    }
     return switch (unsynced) {
-      case Observation.Known<UnsyncedBrokers>(UnsyncedBrokers all) -> ofReplicas(topic, all);
+      case Observation.Known<UnsyncedBrokers>(UnsyncedBrokers all) -> ofOlderReplicas(topic, all);
       case Observation.Unknown<UnsyncedBrokers>(String reason) ->
           new TopicDurability(
               false,
@@ -54,18 +70,22 @@ record TopicDurability(boolean syncsBeforeAck, String text) {
     };
   }
 
-  private static TopicDurability ofReplicas(TopicDescription topic, UnsyncedBrokers unsynced) {
-    List<Integer> brokers =
-        topic.partitions().stream()
-            .flatMap(partition -> partition.replicas().stream())
-            .map(Node::id)
-            .filter(unsynced.brokers()::contains)
-            .distinct()
-            .sorted()
-            .toList();
-    return brokers.isEmpty()
-        ? SYNCED
-        : new TopicDurability(
-            false, "not on brokers " + brokers + " (" + UnsyncedBrokers.VERSIONS + ")");
+  private static TopicDurability ofOlderReplicas(TopicDescription topic, UnsyncedBrokers unsynced) {
+    List<Integer> brokers = replicasOn(topic, unsynced.brokers());
+    return brokers.isEmpty() ? SYNCED : notOn(brokers, UnsyncedBrokers.VERSIONS);
+  }
+
+  private static TopicDurability notOn(List<Integer> brokers, String cause) {
+    return new TopicDurability(false, "not on brokers " + brokers + " (" + cause + ")");
+  }
+
+  private static List<Integer> replicasOn(TopicDescription topic, List<Integer> brokers) {
+    return topic.partitions().stream()
+        .flatMap(partition -> partition.replicas().stream())
+        .map(Node::id)
+        .filter(brokers::contains)
+        .distinct()
+        .sorted()
+        .toList();
   }
 }

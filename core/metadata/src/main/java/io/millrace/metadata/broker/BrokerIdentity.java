@@ -1,5 +1,6 @@
 package io.millrace.metadata.broker;
 
+import org.apache.kafka.metadata.BrokerRegistration;
 import io.millrace.metadata.config.Capability;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param previousBrokerEpoch from the clean-shutdown file, −1 without one: then the controller
 ///   must assume that this broker has lost what it had not synced
 /// @param unstableFeatures whether unstable feature levels are supported
+/// @param writeCaching the value of `write.caching` in this node's file
 public record BrokerIdentity(
     String clusterId,
     int brokerId,
@@ -28,7 +30,11 @@ public record BrokerIdentity(
     List<Uuid> cordonedLogDirs,
     @Nullable String rack,
     long previousBrokerEpoch,
-    boolean unstableFeatures) {
+    boolean unstableFeatures,
+    boolean writeCaching) {
+
+  /// Registered like a [Capability], since no other node can read this node's file.
+  private static final String WRITE_CACHING = "millrace.write_caching";
 
   public BrokerIdentity {
     endpoints = List.copyOf(endpoints);
@@ -47,7 +53,13 @@ public record BrokerIdentity(
         cordonedLogDirs,
         rack,
         -1,
-        unstableFeatures);
+        unstableFeatures,
+        writeCaching);
+  }
+
+  /// The [#writeCaching] that a broker has registered with.
+  public static boolean writeCaching(BrokerRegistration broker) {
+    return broker.supportedFeatures().containsKey(WRITE_CACHING);
   }
 
   BrokerRegistrationRequestData registration() {
@@ -64,6 +76,9 @@ public record BrokerIdentity(
     BrokerRegistrationRequestData.FeatureCollection features =
         new BrokerRegistrationRequestData.FeatureCollection();
     Map<String, VersionRange> supported = Capability.supportedFeatures(unstableFeatures);
+    if (writeCaching) {
+      supported.put(WRITE_CACHING, VersionRange.of(0, 1));
+    }
     supported.forEach((name, range) ->
         features.add(
             new BrokerRegistrationRequestData.Feature()

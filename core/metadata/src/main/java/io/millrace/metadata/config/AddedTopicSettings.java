@@ -73,11 +73,15 @@ public final class AddedTopicSettings {
   /// As [#validate(Map)], for the settings of one topic.
   public static void validate(String topic, Map<String, String> settings) {
     validate(settings);
-    String caching = settings.getOrDefault(LogConfig.WRITE_CACHING, "");
-    if (alwaysSyncs(topic) && Boolean.parseBoolean(caching.trim())) {
+    if (alwaysSyncs(topic) && cachesWrites(settings)) {
       throw new ConfigException(
           topic + " is always synced, so that a power failure leaves no transaction hanging");
     }
+  }
+
+  /// Whether these settings include `write.caching=true`.
+  public static boolean cachesWrites(Map<?, ?> settings) {
+    return Boolean.parseBoolean(String.valueOf(settings.get(LogConfig.WRITE_CACHING)).trim());
   }
 
   /// Whether a topic ignores `write.caching`. A transaction that its coordinator has forgotten

@@ -44,6 +44,7 @@ class BrokerLifecycleTest {
               List.of(),
               "rack-a",
               5,
+              false,
               false),
           2000,
           new Lease(Long.MAX_VALUE));

@@ -1,5 +1,6 @@
 package io.millrace.admin.health;
 
+import java.util.ArrayList;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.report.UnsyncedBrokers;
 import java.util.List;
@@ -16,8 +17,23 @@ final class UnsyncedHealth {
         NAME,
         UnsyncedBrokers.OPERATION,
         new Operation.NoParameters(),
-        found ->
-            found.brokers().stream().map(id -> problem("broker " + id).at(List.of(id))).toList());
+        UnsyncedHealth::problems);
+  }
+
+  private static List<Problem> problems(UnsyncedBrokers found) {
+    List<Problem> problems = new ArrayList<>();
+    found.brokers().forEach(id -> problems.add(problem("broker " + id).at(List.of(id))));
+    if (!found.caching().isEmpty() && !found.syncing().isEmpty()) {
+      problems.add(
+          Problem.of(
+                  ProblemKind.REPLICAS_UNSYNCED,
+                  "brokers %s have write.caching=true as their default, but brokers %s sync"
+                      .formatted(found.caching(), found.syncing()),
+                  "Give all brokers the same value. Until then, a power failure can lose some"
+                      + " copies of acknowledged records.")
+              .at(found.caching()));
+    }
+    return problems;
   }
 
   /// A broker that lacks the operation is one of them, so the check does not count as skipped.

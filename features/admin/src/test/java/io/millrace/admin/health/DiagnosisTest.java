@@ -214,7 +214,7 @@ class DiagnosisTest {
 
   @Test
   void aBrokerThatDoesNotSyncIsAWarningThatStopsNoUpgrade() {
-    var found = new UnsyncedBrokers(List.of(2));
+    var found = new UnsyncedBrokers(List.of(2), List.of(), List.of(1));
     features.put(UnsyncedHealth.NAME, Observation.of(UnsyncedHealth.check().evaluate(found)));
     assertThat(judge().problems()).singleElement().matches(it -> it.brokers().equals(List.of(2)));
     assertThat(judge().strictlyHealthy()).isTrue();
@@ -226,6 +226,17 @@ class DiagnosisTest {
 
     features.put(UnsyncedHealth.NAME, Observation.unknown("the request timed out"));
     assertThat(judge().strictlyHealthy()).isFalse();
+  }
+
+  @Test
+  void writeCachingIsAWarningOnlyIfTheBrokersDefaultsDiffer() {
+    var some = new UnsyncedBrokers(List.of(), List.of(2), List.of(1, 3));
+    features.put(UnsyncedHealth.NAME, Observation.of(UnsyncedHealth.check().evaluate(some)));
+    assertThat(judge().problems()).singleElement().matches(it -> it.brokers().equals(List.of(2)));
+
+    var all = new UnsyncedBrokers(List.of(), List.of(1, 2, 3), List.of());
+    features.put(UnsyncedHealth.NAME, Observation.of(UnsyncedHealth.check().evaluate(all)));
+    assertThat(judge().problems()).isEmpty();
   }
 
   private static Observation<FeatureCheck.Result> certificatesWithout(String reason) {

@@ -60,6 +60,7 @@ public final class NodeScenes {
                 List.of(),
                 null,
                 -1,
+                false,
                 false),
             500,
             new Lease(Long.MAX_VALUE));
