@@ -48,10 +48,7 @@ final class CompactionDuty implements CompactionHost {
     boolean[] clean = new boolean[1];
     try {
       if (entry.owner != null) {
-        entry.guarded(log ->
-            clean[0] =
-                !log.config().compact()
-                    || log.compactable().firstDirtyOffset() >= log.activeSegmentBaseOffset());
+        entry.guarded(log -> clean[0] = log.compactable().isClean());
       }
     } catch (IOException e) {
       failed(entry.hosted.directory(), e);
@@ -74,6 +71,11 @@ final class CompactionDuty implements CompactionHost {
   @Override
   public void removeLater(LogDirectory directory, List<Path> files, long delayMs) {
     removal.removeFiles(directory, files, delayMs);
+  }
+
+  @Override
+  public void eraseJournal(LogDirectory directory) {
+    owner.of(directory).journal.erase();
   }
 
   @Override

@@ -65,6 +65,11 @@ public final class Compactable {
 
   private boolean keepsMemberRecords;
 
+  /// No compacted tombstone expires earlier. It is not stored, so the first pass finds it.
+  private long deleteHorizonMs;
+
+  private long rolledMs;
+
   Compactable(StoredLog log, FlushProgress progress, CleanupBounds bounds, RecordRemoval removal) {
     this.log = log;
     this.progress = progress;
@@ -79,6 +84,44 @@ public final class Compactable {
     limit = Math.min(limit, progress.settledPoint());
     return CompactionRange.of(
         log, nowMs, firstDirtyOffset(), unstable < 0 ? limit : Math.min(unstable, limit));
+  }
+
+  /// Rolls an active segment that has exceeded `max.compaction.lag.ms`, since no append may come to
+  /// do so. Records with old timestamps cause at most one roll per lag.
+  public void rollIfOverdue(long nowMs) throws IOException {
+    long lagMs = log.config().compaction().maxLagMs();
+    Segment active = log.segments.active();
+    if (active.size() > 0
+        && nowMs - rolledMs > lagMs
+        && nowMs - active.firstTimestamp() > lagMs
+        && log.damage.isEmpty()
+        && log.tryRoll()) {
+      rolledMs = nowMs;
+    }
+  }
+
+  /// Whether an expired tombstone has waited for `max.compaction.lag.ms`. A log with writes never
+  /// gets there, because its passes remove tombstones too.
+  public boolean hasOverdueTombstones(CompactionRange range, long nowMs) {
+    return range.cleanBytes() > 0
+        && range.end() >= firstDirtyOffset()
+        && nowMs - deleteHorizonMs > log.config().compaction().maxLagMs();
+  }
+
+  /// A pass has seen all compacted batches.
+  public void onDeleteHorizon(long horizonMs) {
+    deleteHorizonMs = horizonMs;
+  }
+
+  /// Whether the log cannot become due without a change.
+  public boolean isClean() {
+    Segment active = log.segments.active();
+    boolean mayBecomeOverdue =
+        log.config().compaction().hasMaxLag()
+            && (active.size() > 0
+                || (log.segments.count() > 1 && deleteHorizonMs != Long.MAX_VALUE));
+    return !log.config().compact()
+        || (firstDirtyOffset() >= active.baseOffset() && !mayBecomeOverdue);
   }
 
   /// Excludes the records from this offset on. The limit is not stored.

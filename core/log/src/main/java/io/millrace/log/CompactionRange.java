@@ -34,15 +34,16 @@ public record CompactionRange(
   /// - nothing in it is corrupt, and no segment is incomplete;
   /// - the log is not tiered: then its leader compacts the remote segments;
   /// - no remote records remain from when it was: they may need its tombstones and markers;
-  /// - it is not the last one with batches, which tells where the log ends.
+  /// - it is not the last one with batches, which tells where the log ends. With a maximum lag that
+  ///   one is compacted too, and the header of its last batch stays.
   ///
   /// @param stableOffset all records below are committed, decided and durable
   static CompactionRange of(StoredLog log, long nowMs, long compactedBelow, long stableOffset)
       throws IOException {
     long from = log.segments.first().baseOffset();
     long dirtyFrom = Math.max(from, Math.min(compactedBelow, log.offsets.end()));
-    long bound = Math.min(stableOffset, lastWithBatches(log));
     CompactionConfig config = log.config().compaction();
+    long bound = config.hasMaxLag() ? stableOffset : Math.min(stableOffset, lastWithBatches(log));
     long end = from;
     long clean = 0;
     long dirty = 0;

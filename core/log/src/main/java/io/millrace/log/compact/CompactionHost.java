@@ -23,6 +23,9 @@ public interface CompactionHost {
   /// Deletes files that were exchanged, after a while.
   void removeLater(LogDirectory directory, List<Path> files, long delayMs);
 
+  /// Overwrites the journal's copies of all records so far. Does not block.
+  void eraseJournal(LogDirectory directory);
+
   /// What lies there does not hold its checksum.
   void suspect(TopicPartition partition, long offset);
 

@@ -41,6 +41,8 @@ public final class CompactionPass {
   private final long nowMs;
   private long mappedBelow;
   private long decompressedBytes;
+  private boolean mappedTombstone;
+  private long firstHorizonMs = Long.MAX_VALUE;
 
   /// @param dirtyFrom what lies below was compacted before
   /// @param aborted all transactions that touch the batches
@@ -64,6 +66,20 @@ public final class CompactionPass {
     return mappedBelow;
   }
 
+  /// Whether a dirty or an expired tombstone is in the map.
+  boolean hasMappedTombstone() {
+    return mappedTombstone;
+  }
+
+  /// No tombstone that stays after this pass expires earlier.
+  long nextHorizonMs(long tombstoneMs) {
+    if (!mappedTombstone) {
+      return firstHorizonMs;
+    }
+    long addedMs = latest.isHalfFull() ? 0 : Math.min(tombstoneMs, Long.MAX_VALUE - nowMs);
+    return Math.min(firstHorizonMs, nowMs + addedMs);
+  }
+
   /// The bytes of records that were read to map keys.
   long decompressedBytes() {
     return decompressedBytes;
@@ -75,12 +91,18 @@ public final class CompactionPass {
   }
 
   private boolean hasExpired(BatchScanner batch) {
+    return horizonMs(batch) <= nowMs;
+  }
+
+  /// When the tombstones of a batch expire; [Long#MAX_VALUE] if that is not set.
+  private static long horizonMs(BatchScanner batch) {
     ByteBuffer header = batch.header();
     return batch.magic() >= RecordBatch.MAGIC_VALUE_V2
-        && BatchHeader.hasDeleteHorizon(header, batch.at())
-        && !BatchHeader.isControl(header, batch.at())
-        && BatchHeader.baseTimestamp(header, batch.at()) >= 0
-        && BatchHeader.baseTimestamp(header, batch.at()) <= nowMs;
+            && BatchHeader.hasDeleteHorizon(header, batch.at())
+            && !BatchHeader.isControl(header, batch.at())
+            && BatchHeader.baseTimestamp(header, batch.at()) >= 0
+        ? BatchHeader.baseTimestamp(header, batch.at())
+        : Long.MAX_VALUE;
   }
 
   /// Notes the keys of dirty records, and of the expired tombstones before them. Those take at most
@@ -88,10 +110,13 @@ public final class CompactionPass {
   ///
   /// @return false if the map is full
   public boolean map(BatchScanner batches) throws IOException {
+    boolean expired = hasExpired(batches);
+    if (!expired) {
+      firstHorizonMs = Math.min(firstHorizonMs, horizonMs(batches));
+    }
     if (!isMapped(batches)) {
       return true;
     }
-    boolean expired = hasExpired(batches);
     ByteBuffer bytes = bytes(batches);
     MutableRecordBatch batch =
         MemoryRecords.readableRecords(bytes.duplicate()).batches().iterator().next();
@@ -110,6 +135,7 @@ public final class CompactionPass {
     try {
       if (batch.magic() < RecordBatch.MAGIC_VALUE_V2) {
         for (Record record : OldBatch.records(bytes)) {
+          mappedTombstone |= !record.hasValue();
           if (record.hasKey() && !mapKey(record.key(), record.offset())) {
             return false;
           }
@@ -129,6 +155,7 @@ public final class CompactionPass {
           boolean wanted =
               records.offset() >= dirtyFrom
                   || (expired && !records.hasValue() && !latest.isHalfFull());
+          mappedTombstone |= wanted && !records.hasValue();
           if (key != null && wanted && !mapKey(key, records.offset())) {
             return false;
           }

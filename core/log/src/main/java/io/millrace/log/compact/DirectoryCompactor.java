@@ -200,10 +200,13 @@ final class DirectoryCompactor {
           if (target.hosted().partition().topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
             log.compactable().keepMemberRecords(shared.keepMemberRecords.get());
           }
-          CompactionRange range =
-              log.compactable().range(shared.clock.wallMs(), target.owner().highWatermark());
+          long nowMs = shared.clock.wallMs();
+          log.compactable().rollIfOverdue(nowMs);
+          CompactionRange range = log.compactable().range(nowMs, target.owner().highWatermark());
           double ratio = range.dirtyRatio();
-          if (range.overdue() || ratio > log.config().compaction().minDirtyRatio()) {
+          if (range.overdue()
+              || log.compactable().hasOverdueTombstones(range, nowMs)
+              || ratio > log.config().compaction().minDirtyRatio()) {
             due[0] = new Due(target, range);
           }
           if (!log.corruption().isEmpty()) {

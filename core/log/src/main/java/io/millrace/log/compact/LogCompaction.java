@@ -1,9 +1,11 @@
 package io.millrace.log.compact;
 
+import io.millrace.log.Compactable;
 import io.millrace.log.Compactable.LastBatch;
 import io.millrace.log.Compactable.Workshop;
 import io.millrace.log.CompactionRange;
 import io.millrace.log.budget.DirectorySpace;
+import io.millrace.log.config.CompactionConfig;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.hosted.OwnedLog;
@@ -101,7 +103,8 @@ final class LogCompaction {
         && decompressedBytes() - decompressedBefore < (long) bytes * STEP_EXPANSION) {
       BatchScanner batches = batches();
       if (batches == null) {
-        if (phase == Phase.MAPPING && pass().mappedBelow() > dirtyFrom()) {
+        if (phase == Phase.MAPPING
+            && (pass().mappedBelow() > dirtyFrom() || pass().hasMappedTombstone())) {
           beginWriting();
           continue;
         }
@@ -161,6 +164,7 @@ final class LogCompaction {
 
   /// Takes down what is to be done; false where there is nothing.
   private boolean begin() throws IOException {
+    boolean[] due = new boolean[1];
     target.guarded(log -> {
       CompactionRange now = log.compactable().range(nowMs, target.owner().highWatermark());
       range = now;
@@ -175,9 +179,9 @@ final class LogCompaction {
       pass.keepMemberRecords(log.compactable().keepsMemberRecords());
       lastBatches = log.compactable().lastBatches();
       cuts = log.truncations();
+      due[0] = now.dirtyBytes() > 0 || log.compactable().hasOverdueTombstones(now, nowMs);
     });
-    CompactionRange planned = range;
-    return planned != null && planned.dirtyBytes() > 0;
+    return due[0];
   }
 
   /// Of the segment that is read now; null behind the last one.
@@ -277,16 +281,26 @@ final class LogCompaction {
 
   /// All that is mapped has been written.
   private boolean finish() throws IOException {
-    if (phase == Phase.WRITING) {
+    if (phase != Phase.OVER) {
       target.guarded(log -> {
         if (log.truncations() == cuts) {
-          progressed = pass().mappedBelow() != log.compactable().firstDirtyOffset();
-          log.compactable().onPassCompleted(pass().mappedBelow());
+          complete(log.compactable(), log.config().compaction());
         }
       });
     }
     phase = Phase.OVER;
     return true;
+  }
+
+  private void complete(Compactable log, CompactionConfig config) {
+    log.onDeleteHorizon(pass().nextHorizonMs(config.tombstoneMs()));
+    if (phase == Phase.WRITING) {
+      progressed = pass().mappedBelow() != log.firstDirtyOffset();
+      log.onPassCompleted(pass().mappedBelow());
+      if (config.hasMaxLag() && pass().hasMappedTombstone()) {
+        host.eraseJournal(target.hosted().directory());
+      }
+    }
   }
 
   private void closeSource() {

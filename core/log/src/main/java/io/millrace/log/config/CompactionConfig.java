@@ -17,6 +17,12 @@ public record CompactionConfig(
   public static final CompactionConfig DEFAULTS =
       new CompactionConfig(0, Long.MAX_VALUE, 86_400_000, 0.5);
 
+  /// Whether `max.compaction.lag.ms` is set. Deleted keys then leave the disk without further
+  /// writes.
+  public boolean hasMaxLag() {
+    return maxLagMs != Long.MAX_VALUE;
+  }
+
   /// This with some settings replaced, by Kafka's names. Values have been validated before.
   CompactionConfig with(Map<String, String> settings) {
     return new CompactionConfig(

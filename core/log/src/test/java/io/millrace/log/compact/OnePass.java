@@ -35,6 +35,9 @@ public final class OnePass implements CompactionHost {
   public void storeRecoveryPoint(HostedLog hosted, long offset) {}
 
   @Override
+  public void eraseJournal(LogDirectory directory) {}
+
+  @Override
   public void storeCompacted(LogDirectory directory) {}
 
   @Override

@@ -13,7 +13,12 @@ import io.millrace.metadata.table.TableRegistry;
 import io.millrace.simulation.tier.TieredWork;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 
 /// Removals that cannot be undone. Each scene searches all disks and the store for the bytes.
 public final class ErasureScenes {
@@ -126,6 +131,42 @@ public final class ErasureScenes {
 
       expectErased(c, 5);
     }
+  }
+
+  /// The recipe "Erasing a key" of the manual, with its times and default timers.
+  public static void aTombstoneErasesItsKeyWithoutFurtherWrites() {
+    for (boolean restarts : List.of(false, true)) {
+      var c =
+          new TrashCluster(
+              3, Map.of(), Map.of("cleanup.policy", "compact", "delete.retention.ms", "300000"));
+      c.admin.set("orders", "segment.ms", "604800000").maybeThrow();
+      write(c, "other", "kept");
+      write(c, "customer-7", SECRET);
+      c.admin.set("orders", "max.compaction.lag.ms", "10000").maybeThrow();
+      write(c, "customer-7", null);
+
+      c.run(10 + 120);
+      assertThat(c.search(SECRET)).isEmpty();
+      assertThat(c.site.records(ORDERS)).map(Record::offset).containsExactly(0L, 2L);
+
+      if (restarts) {
+        c.powerCycle();
+      }
+      c.run(300 + 10);
+      assertThat(c.search("customer-7")).isEmpty();
+      c.powerCycle();
+      write(c, "other", "again");
+      assertThat(read(c.site, ORDERS)).endsWith("3=again");
+    }
+  }
+
+  private static void write(TrashCluster c, String key, String value) {
+    var record =
+        new SimpleRecord(
+            c.clusters.world.clock().wallMs(),
+            Utils.utf8(key),
+            value == null ? null : Utils.utf8(value));
+    c.site.produce(ORDERS, MemoryRecords.withRecords(Compression.NONE, record)).maybeThrow();
   }
 
   public static void aTrimLeavesTheDisksWithDefaultTimers() {
