@@ -1,6 +1,7 @@
 package io.millrace.simulation;
 
 import io.millrace.simulation.scene.ActiveActiveScenes;
+import io.millrace.simulation.scene.ChainScenes;
 import io.millrace.simulation.scene.ClosedCutScenes;
 import io.millrace.simulation.scene.DeletedLinkScenes;
 import io.millrace.simulation.scene.DeletedSwitchScenes;
@@ -51,6 +52,7 @@ class LinkScenesTest {
         IncompleteMirrorScenes.class,
         LinkedUndoScenes.class,
         LinkStorageScenes.class,
+        ChainScenes.class,
         LostHistoryScenes.class,
         LastBatchScenes.class,
         UndoneHealingScenes.class,

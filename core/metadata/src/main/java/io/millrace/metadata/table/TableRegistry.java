@@ -64,6 +64,7 @@ public enum TableRegistry {
   FORMERLY_COMPACTED("0.4", WITH_TOPIC, "linking.state.FormerlyCompacted"),
   UNDONE_COMPACTIONS("0.8", WITH_TOPIC, "linking.sync.UndoneCompactions"),
 
+  NEW_COPIES("0.9", WITH_TOPIC, "linking.state.NewCopy"),
   LEDGER("0.4", WITH_LINK, "linking.ledger.Ledger"),
   HISTORY("0.4", WITH_LINK, "linking.ledger.Ledger"),
   SWITCHES("0.4", WITH_LINK, "linking.ledger.Ledger"),

@@ -15,6 +15,7 @@ import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.sync.AclSync;
 import io.millrace.linking.sync.CaughtUpTimes;
+import io.millrace.linking.sync.ChainedCopies;
 import io.millrace.linking.sync.GroupSettingsSync;
 import io.millrace.linking.sync.GroupSync;
 import io.millrace.linking.sync.Orphans;
@@ -322,7 +323,9 @@ final class LinkDriver {
   private CompletableFuture<?> checkSourceRole() {
     return !link.state().isSwitching()
         ? host.sourceInfo(link)
-            .thenAccept(info -> new SourceRole(link, info, selection.mirrored()).verify())
+            .thenCompose(info ->
+                host.update(link, ChainedCopies.follow(host.image(), link, info))
+                    .thenRun(() -> new SourceRole(link, info, selection.mirrored()).verify()))
         : completedFuture(null);
   }
 

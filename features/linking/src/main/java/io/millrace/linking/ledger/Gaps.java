@@ -135,6 +135,10 @@ public record Gaps(MetadataImage image, Link link) {
         recopyEnds(link.name()).put(image, PartitionKey.of(id), Math.max(reached, recopyEnd(id))));
   }
 
+  public static boolean isRecopying(MetadataImage image, String link, PartitionKey partition) {
+    return recopyEnds(link).contains(image, partition);
+  }
+
   /// The offsets that partitions had before their new copy, and still lack.
   public List<Risk.Range> recopying(Map<TopicPartition, LinkedPartitionStatus> logs) {
     return recopies()

@@ -10,6 +10,7 @@ import io.millrace.linking.ledger.LedgerInvariants;
 import io.millrace.linking.partition.LocalLog;
 import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.state.NewCopy;
 import io.millrace.linking.tail.SideTopicSaver;
 import io.millrace.linking.tail.TailBounds;
 import io.millrace.log.LogView;
@@ -21,6 +22,7 @@ import io.millrace.log.history.Comparison.Evidence;
 import io.millrace.log.history.Comparison.Reason;
 import io.millrace.log.history.Comparison.Unknown;
 import io.millrace.log.history.Decision.SaveThenTruncate;
+import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.replication.follower.CutPoint;
 import io.millrace.replication.partition.Partition;
 import java.nio.ByteBuffer;
@@ -215,10 +217,41 @@ final class MirrorRepair {
     return host.update(link, gaps().add(partition.id(), from, to, host.nowMs()));
   }
 
+  /// The source has copied the partition again, so this log may have keys that are deleted.
+  CompletableFuture<?> followNewCopy() {
+    long sourceMs = newCopy().sourceMs();
+    CompletableFuture<?> emptied = log.isEmpty() ? completedFuture(null) : copyAgain();
+    return emptied.thenCompose(_ ->
+        partition.logEndOffset() == partition.logStartOffset()
+            ? host.update(link, List.of(store(newCopy().followed(sourceMs))))
+            : completedFuture(null));
+  }
+
+  private NewCopy newCopy() {
+    return NewCopy.of(host.image(), partition.id());
+  }
+
+  private LinkUpdate store(NewCopy copy) {
+    return copy.store(host.image(), partition.id());
+  }
+
+  /// Atomic, so that the new copy is not published before it is whole.
+  private CompletableFuture<?> recordNewCopy() {
+    return host.update(
+        link,
+        List.of(
+            LinkUpdate.merge(
+                List.of(
+                    gaps().startRecopy(partition.id(), log.endOffset()),
+                    store(newCopy().started(host.nowMs()))))));
+  }
+
   CompletableFuture<?> copyAgain() {
     boolean unmatched = gaps().hasUnmatchedWrites(log);
     Supplier<CompletableFuture<Void>> empty =
-        () -> cutAt(log.startOffset(), log.endOffset(), log.endOffset(), 0);
+        () ->
+            recordNewCopy()
+                .thenCompose(_ -> cutAt(log.startOffset(), log.endOffset(), log.endOffset(), 0));
     return (unmatched
             ? source
                 .startOffset()
@@ -235,7 +268,7 @@ final class MirrorRepair {
                 : empty.get())
         .thenRun(() ->
             LOG.warn(
-                "{} is copied again, because mirroring was interrupted for longer than delete.retention.ms",
+                "{} is copied again, because this or an upstream link was interrupted for longer than delete.retention.ms",
                 partition));
   }
 

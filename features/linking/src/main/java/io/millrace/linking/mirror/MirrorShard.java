@@ -12,6 +12,7 @@ import io.millrace.linking.partition.LocalLog;
 import io.millrace.linking.partition.PartitionLink;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
+import io.millrace.linking.state.NewCopy;
 import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.log.StartReason;
 import io.millrace.log.history.EpochJumps;
@@ -107,6 +108,10 @@ final class MirrorShard {
       }
       if (!assigned.contains(partition) || (partition.fetcher != null && isOutdated(partition))) {
         delay(partition, 0);
+      } else if (partition.fetcher != null
+          && mirror.link().state() == LinkState.MIRRORING
+          && NewCopy.of(host.image(), partition.partition.id()).isDue()) {
+        repair(partition, MirrorRepair::followNewCopy);
       } else if (partition.fetcher != null
           && partition.sourceStart > partition.partition.logStartOffset()) {
         partition

@@ -7,6 +7,7 @@ import io.millrace.linking.state.Claim;
 import io.millrace.linking.state.Link;
 import io.millrace.linking.state.PeerOperations.Handshake;
 import io.millrace.linking.state.PeerOperations.PeerInfo;
+import io.millrace.linking.sync.ChainedCopies;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
 import io.millrace.spi.management.OperationContext;
@@ -76,6 +77,7 @@ public record HandshakeHandler(LinkHost host) {
         linked,
         withCaller.get(request.name()) instanceof LedgerEntry last
             ? Claim.of(host.identity(), last)
-            : null);
+            : null,
+        ChainedCopies.publish(image, context::seesTopic));
   }
 }

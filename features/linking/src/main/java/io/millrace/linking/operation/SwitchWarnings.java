@@ -30,8 +30,7 @@ record SwitchWarnings(LinkHost host, Link link) {
         : List.of(
             "These compacted topics are behind by more than their delete.retention.ms, so they may be emptied and copied again: "
                 + Preflight.abbreviate(overdue)
-                + ". During that copy, a failover keeps only the part copied so far."
-                + " If another cluster mirrors them from this one, it may keep deleted keys: replace its mirrors after the copy.");
+                + ". During that copy, a failover keeps only the part copied so far.");
   }
 
   /// Fails if the switch could not finish.

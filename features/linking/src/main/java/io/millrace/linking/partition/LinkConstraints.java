@@ -2,6 +2,7 @@ package io.millrace.linking.partition;
 
 import io.millrace.linking.cut.PartitionCut;
 import io.millrace.linking.state.FormerlyCompacted;
+import io.millrace.linking.state.NewCopy;
 import io.millrace.linking.state.Promotions;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.table.Codec;
@@ -22,20 +23,22 @@ import org.jspecify.annotations.Nullable;
 /// @param lease the lease that writes need; null for none
 /// @param clusterIsLinked whether any topic has been part of a link
 /// @param formerlyCompacted see [FormerlyCompacted]
+/// @param newCopyMs see [NewCopy#lastFollowedMs]
 public record LinkConstraints(
     Map<Integer, PartitionCut> cuts,
     boolean cutIsFinal,
     Map<Integer, Long> switchOffsets,
     @Nullable String lease,
     boolean clusterIsLinked,
-    boolean formerlyCompacted) {
+    boolean formerlyCompacted,
+    long newCopyMs) {
 
   /// The key of the lease by topic id.
   public static final MetadataTable<String, String> LEASED =
       MetadataTable.of(TableRegistry.LEASED, Codec.STRING, Codec.STRING);
 
   public static final LinkConstraints NONE =
-      new LinkConstraints(Map.of(), false, Map.of(), null, false, false);
+      new LinkConstraints(Map.of(), false, Map.of(), null, false, false, 0);
 
   public static LinkConstraints of(MetadataImage image, String topic) {
     LinkedTopic linked = LinkedTopic.of(image, topic);
@@ -47,13 +50,15 @@ public record LinkConstraints(
         linked == null ? Map.of() : Promotions.offsets(image, linked),
         lease(image, topic),
         isLinked(image),
-        FormerlyCompacted.contains(image, topic));
+        FormerlyCompacted.contains(image, topic),
+        NewCopy.lastFollowedMs(image, topic));
   }
 
   public static boolean differs(MetadataImage before, MetadataImage after, String topic) {
     return !versions(before, topic).equals(versions(after, topic))
         || isLinked(before) != isLinked(after)
         || FormerlyCompacted.contains(before, topic) != FormerlyCompacted.contains(after, topic)
+        || NewCopy.lastFollowedMs(before, topic) != NewCopy.lastFollowedMs(after, topic)
         || !Objects.equals(lease(before, topic), lease(after, topic));
   }
 

@@ -80,20 +80,30 @@ record LinkedHistory(LinkLimits limits) implements HistoryRules {
     }
     LogView log = replica.log();
     ReplicaLinkState state = ReplicaLinkState.of(replica);
+    long newCopyMs = limits.constraints().newCopyMs();
     if (log.logStartOffset() == log.logEndOffset()) {
       state.tombstonesCheckedEpoch = replica.leaderEpoch();
+      state.checkedCopyMs = newCopyMs;
       return fetched.logStartOffset < log.logStartOffset();
     }
-    if (state.tombstonesCheckedEpoch == replica.leaderEpoch()
+    boolean mayPredateCopy = state.checkedCopyMs != newCopyMs;
+    if ((state.tombstonesCheckedEpoch == replica.leaderEpoch() && !mayPredateCopy)
         || !replica.mayBeCompacted()
-        || replica.isInSync()
-        || !fetched.hasGapFrom(fetchOffset, bytes)) {
+        || replica.isInSync()) {
       return false;
     }
-    state.tombstonesCheckedEpoch = replica.leaderEpoch();
+    boolean hasGap = fetched.hasGapFrom(fetchOffset, bytes);
+    if (!hasGap && !mayPredateCopy) {
+      return false;
+    }
+    if (hasGap) {
+      state.tombstonesCheckedEpoch = replica.leaderEpoch();
+    }
+    state.checkedCopyMs = newCopyMs;
     try {
-      return log.nowMs() - log.maxTimestamp().timestampMs()
-          > log.config().compaction().tombstoneMs();
+      long newestMs = log.maxTimestamp().timestampMs();
+      return (mayPredateCopy && newestMs < newCopyMs)
+          || (hasGap && log.nowMs() - newestMs > log.config().compaction().tombstoneMs());
     } catch (IOException e) {
       LOG.warn(
           "{} is copied again, because its newest record cannot be read",

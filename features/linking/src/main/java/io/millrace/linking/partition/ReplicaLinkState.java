@@ -22,6 +22,9 @@ final class ReplicaLinkState {
   /// One check per leader epoch suffices, because a follower then reads without interruption.
   int tombstonesCheckedEpoch = -1;
 
+  /// The [LinkConstraints#newCopyMs] that this log is known not to predate.
+  long checkedCopyMs;
+
   static ReplicaLinkState of(GuardedReplica replica) {
     return replica.attachment(ReplicaLinkState.class, ReplicaLinkState::new);
   }

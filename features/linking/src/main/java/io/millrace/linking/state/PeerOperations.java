@@ -43,6 +43,7 @@ public final class PeerOperations {
   /// @param linked the ids of the topics of all links; null from a cluster without links, or before
   ///   release 0.6
   /// @param claim null unless the receiver has this link with the caller
+  /// @param newCopies see [NewCopy]; by topic id and partition, and null if there is none
   public record PeerInfo(
       int epoch,
       boolean nameInUse,
@@ -52,9 +53,10 @@ public final class PeerOperations {
       List<String> foreign,
       List<String> claimed,
       @Nullable List<String> linked,
-      @Nullable Claim claim) {
+      @Nullable Claim claim,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable Map<String, Long> newCopies) {
     public static final PeerInfo NO_LINKS =
-        new PeerInfo(0, false, false, List.of(), List.of(), List.of(), List.of(), null, null);
+        new PeerInfo(0, false, false, List.of(), List.of(), List.of(), List.of(), null, null, null);
 
     public PeerInfo requireSupportedRelease() {
       if (linked == null) {

@@ -152,16 +152,6 @@ public final class Attempt {
                 && Topology.sharedName(it.topic()).equals(partition.topic()));
   }
 
-  /// Whether the plan of a `resume` said to replace the mirrors of this cluster's copy of the
-  /// topic.
-  boolean warnedOfMissedTombstones(String topic) {
-    return is("links/resume")
-        && plan != null
-        && plan.review().risks().stream()
-            .map(Risk::detail)
-            .anyMatch(it -> it.contains("may keep deleted keys") && it.contains(topic));
-  }
-
   @Override
   public String toString() {
     return step.toString();

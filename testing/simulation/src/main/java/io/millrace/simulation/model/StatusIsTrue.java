@@ -188,7 +188,6 @@ final class StatusIsTrue {
       if (record.offset() >= copy.startOffset()
           && !actual.contains(content(record))
           && !(compacted && end.isExpiredTombstone(item, other))
-          && !(compacted && missedTombstone(end, item, one, other))
           && !(warned && mayDifferWithWarning(end, item, one, other))) {
         throw broken(
                 "no warning, although %s lacks offset %s of %s in %s"
@@ -196,22 +195,6 @@ final class StatusIsTrue {
             .at(partition);
       }
     }
-  }
-
-  /// The middle cluster of a chain has missed the record's tombstone, and its operator was told to
-  /// replace the last mirror.
-  private static boolean missedTombstone(
-      FinalState end, Write.Item item, ClusterView last, ClusterView middle) {
-    return end.program.topology() == Topology.CHAIN
-        && last.links().stream().anyMatch(it -> it.link().remote().equals(middle.name()))
-        && end.operator.any(resume ->
-            resume.isAt(middle.name())
-                && resume.warnedOfMissedTombstones(item.write().topic())
-                && end.clients
-                    .successors(item)
-                    .anyMatch(it ->
-                        it.write().beganNanos < resume.acceptedNanos
-                            && end.isExpiredTombstone(it, middle)));
   }
 
   /// The record, or one that has replaced it, is not stable yet or was affected by a restore.

@@ -129,6 +129,14 @@ final class LinkMutants {
             "LinkStorageScenes.aReplicaThatWasOfflineAlsoCopiesAgain",
             in(HISTORY, "mustCopyAgain").returns(false)),
         scene(
+            "the last mirror of a chain ignores a new copy",
+            "ChainScenes.theLastMirrorCopiesAgainOnce",
+            in("linking.state.NewCopy", "isDue").returns(false)),
+        scene(
+            "an offline replica of a chain's last mirror ignores a new copy",
+            "ChainScenes.aReplicaOfTheLastMirrorThatWasOfflineCopiesAgain",
+            in("linking.state.NewCopy", "lastFollowedMs").returns(0L)),
+        scene(
             "healing relies on the source's compacted transaction index",
             "LinkStorageScenes.aCommitIsReportedAfterTheNewPrimaryHasCompactedItsAbortedCopy",
             in("linking.mirror.SourceOutcomes", "findAborted").takes("contains", true)),

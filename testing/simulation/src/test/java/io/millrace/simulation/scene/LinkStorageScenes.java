@@ -465,12 +465,12 @@ public final class LinkStorageScenes {
     return site.leaderReplica(ORDERS).hosted().log().localStartOffset();
   }
 
-  private static void overwrite(LinkPair pair, String value) {
+  static void overwrite(LinkPair pair, String value) {
     pair.write(
         pair.east, ORDERS, MemoryRecords.withRecords(Compression.NONE, pair.record("a", value)));
   }
 
-  private static void writeUntil(LinkPair pair, BooleanSupplier condition) {
+  static void writeUntil(LinkPair pair, BooleanSupplier condition) {
     pair.await(() -> {
       pair.write(pair.east, "filler");
       pair.runSeconds(1);
