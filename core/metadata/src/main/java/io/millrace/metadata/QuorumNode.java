@@ -1,6 +1,5 @@
 package io.millrace.metadata;
 
-import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.metadata.broker.BrokerIdentity;
 import io.millrace.metadata.broker.BrokerLifecycle;
@@ -8,6 +7,7 @@ import io.millrace.metadata.broker.Lease;
 import io.millrace.metadata.broker.ProducerIds;
 import io.millrace.metadata.broker.RegionStartCheck;
 import io.millrace.metadata.broker.RestoreCheck;
+import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.Capability;
 import io.millrace.metadata.config.NodeIdentity;
 import io.millrace.metadata.config.OldNodeWarning;

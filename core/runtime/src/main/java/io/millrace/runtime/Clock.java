@@ -20,6 +20,18 @@ public interface Clock {
     return wallMs();
   }
 
+  /// How far the time has jumped ahead within the last day, if that was by more than a day; else 0.
+  /// The new time may be wrong, so the trash keeps the records that expire by it.
+  default long recentJumpMs() {
+    return 0;
+  }
+
+  /// As [#expiryMs] without a [recent jump][#recentJumpMs], for deletions that cannot be undone.
+  default long finalExpiryMs() {
+    long nowMs = expiryMs();
+    return nowMs == UNVERIFIED ? UNVERIFIED : nowMs - recentJumpMs();
+  }
+
   /// Nanoseconds from an arbitrary origin; never goes back. Deadlines are computed from this one.
   long nanos();
 }

@@ -510,7 +510,7 @@ public final class Trash implements DirectoryTrash {
 
   /// Evicts, expires and syncs the items of a directory. Called every second. Blocks.
   public void maintain(LogDirectory directory, BooleanSupplier stopped) {
-    long nowMs = world.clock().expiryMs();
+    long nowMs = world.clock().finalExpiryMs();
     long oldestMs = nowMs - rules.retentionMs();
     try {
       reclaim(directory, 0);

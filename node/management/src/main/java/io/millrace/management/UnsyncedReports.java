@@ -1,22 +1,23 @@
 package io.millrace.management;
 
-import static java.util.stream.Collectors.toList;
-import static java.util.stream.Collectors.partitioningBy;
-import static java.util.stream.Collectors.mapping;
 import static java.util.Comparator.comparingInt;
-import io.millrace.metadata.broker.BrokerIdentity;
-import io.millrace.metadata.config.AddedTopicSettings;
-import org.apache.kafka.common.config.ConfigResource;
-import java.util.stream.Stream;
-import java.util.Map;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.partitioningBy;
+import static java.util.stream.Collectors.toList;
+
 import io.millrace.admin.report.UnsyncedBrokers;
 import io.millrace.config.ConfigView;
 import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.broker.BrokerIdentity;
+import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.Capability;
 import io.millrace.spi.management.OperationRegistry;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -26,9 +27,7 @@ import org.apache.kafka.metadata.Replicas;
 public record UnsyncedReports(ConfigView configs, Supplier<MetadataImage> image) {
 
   public void register(OperationRegistry registry) {
-    registry.read(
-        UnsyncedBrokers.OPERATION,
-        (_, _) -> CompletableFuture.completedFuture(report()));
+    registry.read(UnsyncedBrokers.OPERATION, (_, _) -> CompletableFuture.completedFuture(report()));
   }
 
   UnsyncedBrokers report() {

@@ -1,6 +1,5 @@
 package io.millrace.management;
 
-import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.config.ConfigView;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord.BrokerFeature;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.image.MetadataImage;

@@ -43,6 +43,7 @@ import io.millrace.server.certificate.NodeRevocations;
 import io.millrace.server.changes.ChangeLines;
 import io.millrace.server.changes.Lags;
 import io.millrace.server.clock.ClockCheck;
+import io.millrace.server.clock.RecentJump;
 import io.millrace.server.clock.VerifiedClock;
 import io.millrace.server.clock.VerifiedWorld;
 import io.millrace.server.disk.DiskSupervisor;
@@ -186,6 +187,8 @@ public final class NodeAssembly {
               logs.notes().unbrokenBrokerEpoch(),
               onFault);
       quorum = quorumNode;
+      var jumps = new RecentJump(world.disk(), world.workers(), identity.metadataDirectory());
+      world.clock().recordJumps(jumps, quorumNode.raft().lastTimestamp());
       var watch =
           new CertificateWatch(security.checks(hostName, revocations.crl()), path, world.clock());
       metrics.add(watch);

@@ -9,6 +9,7 @@ import io.millrace.simulation.identity.QuorumRecoveryScenes;
 import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
 import io.millrace.simulation.scene.BusyLoopScenes;
+import io.millrace.simulation.scene.ClockJumpScenes;
 import io.millrace.simulation.scene.CrashedReplicaScenes;
 import io.millrace.simulation.scene.DelayedUndoScenes;
 import io.millrace.simulation.scene.DroppedPacketScenes;
@@ -163,6 +164,7 @@ class ClusterScenesTest {
         TrashLimitScenes.class,
         TrashPowerScenes.class,
         ErasureScenes.class,
+        ClockJumpScenes.class,
         MissedDeletionScenes.class,
         SafeRestoreScenes.class,
         RestoreSourceScenes.class,

@@ -1,17 +1,17 @@
 package io.millrace.cli.topic;
 
-import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
-import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.admin.api.ManagementClient;
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.health.Observation;
 import io.millrace.admin.health.Observations;
 import io.millrace.admin.report.UnsyncedBrokers;
 import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.config.AddedTopicSettings;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.TopicConfig;
@@ -44,7 +44,8 @@ record TopicDurability(boolean syncsBeforeAck, String text) {
     if (config.flushesEachAppend()) {
       return SYNCED;
     }
-    // The settings show the default of the broker that responded, which other brokers may not share.
+    // The settings show the default of the broker that responded, which other brokers may not
+    // share.
     boolean followsBrokers =
         !AddedTopicSettings.alwaysSyncs(topic.name())
             && !(settings.get(LogConfig.WRITE_CACHING) instanceof ConfigEntry entry

@@ -1,8 +1,5 @@
 package io.millrace.cli.topic;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.health.Observation;
@@ -11,10 +8,13 @@ import io.millrace.admin.report.UnsyncedBrokers;
 import java.util.List;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The topic's replicas are on brokers 2 and 4.
 class TopicDurabilityTest {

@@ -84,7 +84,7 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
             new Clock() {
               @Override
               public long wallMs() {
-                return expiring ? clock.expiryMs() : time.milliseconds();
+                return expiring ? clock.finalExpiryMs() : time.milliseconds();
               }
 
               @Override

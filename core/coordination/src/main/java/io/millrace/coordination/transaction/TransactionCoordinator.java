@@ -143,7 +143,7 @@ public final class TransactionCoordinator implements AutoCloseable {
 
     @Override
     public long expiryMs() {
-      return clock.expiryMs();
+      return clock.finalExpiryMs();
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.millrace.metadata.broker;
 
-import org.apache.kafka.metadata.BrokerRegistration;
 import io.millrace.metadata.config.Capability;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.apache.kafka.metadata.BrokerRegistration;
 import org.apache.kafka.metadata.VersionRange;
 import org.jspecify.annotations.Nullable;
 

@@ -175,6 +175,14 @@ public final class MetadataLog implements RaftLog {
     return new CommitPoint(offset, batch.partitionLeaderEpoch(), (int) batch.checksum());
   }
 
+  /// The time of the last batch; -1 without one.
+  long lastTimestamp() {
+    long end = log.logEndOffset();
+    return end == log.logStartOffset()
+        ? -1
+        : read(end - 1, Isolation.UNCOMMITTED, 1).records.batchIterator().peek().maxTimestamp();
+  }
+
   private static LogConfig logConfig(MetadataLogConfig config) {
     Integer internal = config.internalSegmentBytes();
     return LogConfig.DEFAULTS

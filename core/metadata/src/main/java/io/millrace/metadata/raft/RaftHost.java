@@ -254,6 +254,11 @@ public final class RaftHost {
     return history;
   }
 
+  /// The time of the last metadata record, or -1. Blocks, and must precede [#start].
+  public long lastTimestamp() {
+    return log.lastTimestamp();
+  }
+
   public RaftCommits commits() {
     return new RaftCommits(pump, committed, history);
   }

@@ -1,8 +1,8 @@
 package io.millrace.admin.health;
 
-import java.util.ArrayList;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.report.UnsyncedBrokers;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Reports the [UnsyncedBrokers]. They are normal during an upgrade or a migration, so this is only
@@ -14,10 +14,7 @@ final class UnsyncedHealth {
 
   static FeatureCheck<?, UnsyncedBrokers> check() {
     return new FeatureCheck<>(
-        NAME,
-        UnsyncedBrokers.OPERATION,
-        new Operation.NoParameters(),
-        UnsyncedHealth::problems);
+        NAME, UnsyncedBrokers.OPERATION, new Operation.NoParameters(), UnsyncedHealth::problems);
   }
 
   private static List<Problem> problems(UnsyncedBrokers found) {

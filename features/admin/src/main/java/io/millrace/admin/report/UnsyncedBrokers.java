@@ -7,7 +7,7 @@ import java.util.List;
 /// The brokers that acknowledge records before a sync, although the topic does not ask for that.
 ///
 /// @param brokers hold replicas of synced topics, but run Apache Kafka or a release before 0.9,
-///     which sync first only with `flush.messages=1`
+///   which sync first only with `flush.messages=1`
 /// @param caching have `write.caching=true` as their default, from their file or the metadata
 /// @param syncing have `write.caching=false` as their default
 public record UnsyncedBrokers(List<Integer> brokers, List<Integer> caching, List<Integer> syncing) {

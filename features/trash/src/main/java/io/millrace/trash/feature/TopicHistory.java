@@ -269,7 +269,8 @@ final class TopicHistory implements TrashRules {
         ? state.policy(
             latest.topics().getTopic(topicId) instanceof TopicImage topic
                 ? isEnabled(latest, topic)
-                : state.enabled())
+                : state.enabled(),
+            broker.world().clock().recentJumpMs())
         : null;
   }
 

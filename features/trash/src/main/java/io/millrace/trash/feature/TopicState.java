@@ -95,8 +95,18 @@ record TopicState(
     return deletedMs != 0;
   }
 
-  TopicPolicy policy(boolean enabledNow) {
-    return new TopicPolicy(enabledNow, LogConfig.of(established()), former, definition);
+  /// @param jumpMs a recent jump of the clock, which acts like a lower `retention.ms`
+  TopicPolicy policy(boolean enabledNow, long jumpMs) {
+    LogConfig established = LogConfig.of(established());
+    long retentionMs = established.retentionMs();
+    if (jumpMs == 0 || !established.delete() || retentionMs < 0) {
+      return new TopicPolicy(enabledNow, established, former, definition);
+    }
+    Map<String, String> beforeJump = new TreeMap<>(former);
+    beforeJump.put(
+        TopicConfig.RETENTION_MS_CONFIG,
+        Long.toString(retentionMs + Math.min(jumpMs, Long.MAX_VALUE - retentionMs)));
+    return new TopicPolicy(enabledNow, established.with(beforeJump), beforeJump, definition);
   }
 
   Map<String, ?> fields() {

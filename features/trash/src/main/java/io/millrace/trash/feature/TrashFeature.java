@@ -223,7 +223,7 @@ public final class TrashFeature implements Feature {
         ticks.stop();
         return;
       }
-      long oldestMs = broker.world().clock().expiryMs() - retentionMs;
+      long oldestMs = broker.world().clock().finalExpiryMs() - retentionMs;
       history.expireBefore(oldestMs);
       offsets.expireBefore(oldestMs);
       history.file.flush();

@@ -47,10 +47,26 @@ public final class VerifiedClock implements Clock {
 
   private volatile long vetoedUntilMs = Long.MIN_VALUE;
 
+  private volatile @Nullable RecentJump jumps;
+
+  /// The node's time when it last ran; -1 if that is unknown.
+  private volatile long lastRunMs = -1;
+
   public VerifiedClock(Clock machine, long majorityWaitMs) {
     this.machine = machine;
     this.majorityWaitMs = majorityWaitMs;
     this.startedMs = monotonicMs();
+  }
+
+  /// Called once, before the first vote.
+  public void recordJumps(RecentJump recent, long lastRunMs) {
+    this.jumps = recent;
+    this.lastRunMs = lastRunMs;
+  }
+
+  @Override
+  public long recentJumpMs() {
+    return jumps instanceof RecentJump recent ? recent.lengthMs(wallMs()) : 0;
   }
 
   @Override
@@ -152,6 +168,10 @@ public final class VerifiedClock implements Clock {
     long origin = majority.getAsLong();
     long accepted =
         before == null || accepts(origin, before.accepted, vote) ? origin : before.accepted;
+    long formerMs = before == null ? lastRunMs : monotonicMs() + before.accepted;
+    if (formerMs >= 0 && jumps instanceof RecentJump recent) {
+      recent.onStep(formerMs, monotonicMs() + accepted);
+    }
     witnessed |= !vote.isAlone() && vote.majority().isPresent();
     // Voters that are merely unreachable must not stop retention: the disk would fill up.
     boolean stillConfirmed =

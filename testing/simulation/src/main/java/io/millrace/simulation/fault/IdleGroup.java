@@ -23,6 +23,7 @@ import org.apache.kafka.metadata.PartitionRegistration;
 /// active group would hide a loss with its next commit.
 final class IdleGroup extends Incident {
   private static final String OFFSETS = Topic.GROUP_METADATA_TOPIC_NAME;
+  private static final long TWO_DAYS_MS = Duration.ofDays(2).toMillis();
 
   /// Of the group and its topic.
   private final String name;
@@ -77,9 +78,16 @@ final class IdleGroup extends Incident {
     commit();
     restart(cluster.nodes());
     check();
+    long laterMs = ms > TWO_DAYS_MS ? TWO_DAYS_MS : 0;
+    if (laterMs > 0) {
+      // A long jump counts for offsets only when a day has passed.
+      jump(cluster.nodes(), laterMs);
+      restart(cluster.nodes());
+      check();
+    }
     // Later incidents need clocks that agree with those of their clients.
     steps.stop(cluster.nodes());
-    jump(cluster.nodes(), -ms);
+    jump(cluster.nodes(), -ms - laterMs);
     steps.startAll();
   }
 

@@ -17,6 +17,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 /// Nodes with a wrong wall clock.
 public final class ClockScenes {
   private static final long YEAR_MS = 365L * 86_400_000;
+  private static final long TWO_DAYS_MS = 2 * 86_400_000;
 
   /// Expiry runs long before the next comparison of clocks.
   private static final Map<String, String> FREQUENT_EXPIRY =
@@ -138,6 +139,9 @@ public final class ClockScenes {
     node.machine().jumpClock(YEAR_MS);
     cluster.commit("recent", 2);
     cluster.restart(node);
+    assertThat(cluster.committed("idle")).isEqualTo("1");
+    node.machine().jumpClock(TWO_DAYS_MS);
+    cluster.restart(node);
     assertThat(cluster.committed("idle")).isEqualTo("none");
     assertThat(cluster.committed("recent")).isEqualTo("2");
   }
@@ -149,8 +153,14 @@ public final class ClockScenes {
     cluster.pass(2);
     cluster.commit("recent", 2);
     cluster.pass(8);
+    skipTwoDays(cluster);
     assertThat(cluster.committed("idle")).isEqualTo("none");
     assertThat(cluster.committed("recent")).isEqualTo("2");
+  }
+
+  private static void skipTwoDays(CoordinatorCluster cluster) {
+    cluster.nodes().forEach(node -> node.machine().jumpClock(TWO_DAYS_MS));
+    cluster.pass(8);
   }
 
   public static void everythingExpiresWhenAllClocksAgree() {
@@ -158,6 +168,10 @@ public final class ClockScenes {
     cluster.nodes().forEach(node -> node.machine().jumpClock(YEAR_MS));
     cluster.pass(8);
     assertThat(cluster.nodes()).allMatch(node -> replica(node, DATA).hosted().log().size() == 0);
+    assertThat(cluster.committed("idle")).isEqualTo("1");
+    assertThat(cluster.transactionState("id")).isEqualTo("CompleteCommit");
+
+    skipTwoDays(cluster);
     assertThat(cluster.committed("idle")).isEqualTo("none");
     assertThat(cluster.transactionState("id")).isEmpty();
     assertThat(producers(cluster)).isZero();
