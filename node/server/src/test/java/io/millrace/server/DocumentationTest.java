@@ -112,13 +112,12 @@ class DocumentationTest {
   }
 
   @Test
-  void decisionsAreNumberedWithoutGapsAndThoseThatAreCitedExist() throws IOException {
+  void theDecisionsThatAreCitedExist() throws IOException {
     TreeSet<Integer> pages = new TreeSet<>();
     for (Path page : decisionPages()) {
       pages.add(Integer.valueOf(page.getFileName().toString().substring(0, 4)));
     }
-    assertThat(pages.getFirst()).isEqualTo(1);
-    assertThat(pages.getLast()).isEqualTo(pages.size());
+    assertThat(pages).hasSameSizeAs(decisionPages());
 
     List<String> unknown = new ArrayList<>();
     for (Path file : files(".*\\.(md|java)")) {

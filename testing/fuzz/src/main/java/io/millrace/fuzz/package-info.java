@@ -4,7 +4,11 @@
 /// justify.
 ///
 /// Tests, `millrace sim` and `millrace bench` send it; no node uses this package.
-/// `docs/decisions/0008-protocol-fuzzer.md` says why the mutations are our own.
+///
+/// The mutations are our own. jqwik generates well-typed values instead of almost valid bytes, and
+/// Jazzer's agent changes the virtual time and the allocation that the tests measure. Checksums are
+/// recomputed, so that a mutation reaches the code behind them. The build uses a fixed seed, and
+/// `-Pfuzz-long` new ones. Each finding gets a test, or an entry in `fuzz/requests.txt`.
 @NullMarked
 package io.millrace.fuzz;
 

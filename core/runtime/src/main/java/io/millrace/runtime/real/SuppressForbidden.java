@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Lets a method call what no room may (decision 9); its comment says why.
+/// Lets a method call an API that forbidden-apis bans; its comment says why.
 @Retention(RetentionPolicy.CLASS)
 @Target(ElementType.METHOD)
 @interface SuppressForbidden {}
