@@ -3,6 +3,7 @@ package io.millrace.directories;
 import io.millrace.log.compact.CompactionHost;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.hosted.OwnedLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,15 +46,13 @@ final class CompactionDuty implements CompactionHost {
 
   /// Whether the log cannot become due without a change.
   private boolean isClean(LogEntry entry) {
-    boolean[] clean = new boolean[1];
     try {
-      if (entry.owner != null) {
-        entry.guarded(log -> clean[0] = log.compactable().isClean());
-      }
+      return entry.owner instanceof LogOwner guardian
+          && guardian.test(log -> log.compactable().isClean());
     } catch (IOException e) {
       failed(entry.hosted.directory(), e);
+      return false;
     }
-    return clean[0];
   }
 
   @Override

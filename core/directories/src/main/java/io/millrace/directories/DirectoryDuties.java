@@ -363,12 +363,10 @@ final class DirectoryDuties {
 
   private static void checkTimes(LogEntry entry, long now) throws IOException {
     LogOwner guardian = entry.owner;
-    @Nullable RecordTimeCheck[] begun = new RecordTimeCheck[1];
-    if (guardian != null) {
-      guardian.guarded(
-          log -> begun[0] = log.retention(now, guardian.retentionLimit()).beginRecordTimeCheck());
-    }
-    if (begun[0] instanceof RecordTimeCheck check) {
+    if (guardian != null
+        && guardian.compute(
+                log -> log.retention(now, guardian.retentionLimit()).beginRecordTimeCheck())
+            instanceof RecordTimeCheck check) {
       check.run();
       entry.guarded(_ -> check.finish());
     }

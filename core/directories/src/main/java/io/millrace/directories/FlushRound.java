@@ -125,9 +125,7 @@ final class FlushRound {
 
   private void publish(LogEntry entry) throws IOException {
     VolumeFlush flush = Objects.requireNonNull(shared.get(entry));
-    boolean[] current = new boolean[1];
-    Objects.requireNonNull(entry.owner).guarded(_ -> current[0] = flush.isCurrent());
-    if (current[0]) {
+    if (Objects.requireNonNull(entry.owner).test(_ -> flush.isCurrent())) {
       flush.publish();
     } else {
       shared.remove(entry);

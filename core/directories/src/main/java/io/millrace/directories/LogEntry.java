@@ -51,12 +51,11 @@ final class LogEntry {
 
   /// Runs a [WriteBack], and returns its bytes. Blocks.
   long writeBack() throws IOException {
-    LogOwner guardian = owner;
-    @Nullable WriteBack[] prepared = new WriteBack[1];
-    if (guardian != null) {
-      guardian.guarded(log -> prepared[0] = log.flusher().prepareWriteBack());
-    }
-    return prepared[0] == null ? 0 : prepared[0].run();
+    return owner instanceof LogOwner guardian
+            && guardian.compute(log -> log.flusher().prepareWriteBack())
+                instanceof WriteBack prepared
+        ? prepared.run()
+        : 0;
   }
 
   /// Writes the producer snapshots that wait for a flush, without the guard or a sync. Blocks.

@@ -24,15 +24,14 @@ final class IndexMending {
   ///
   /// @return false where the log has changed: whoever needs them asks again
   static boolean rebuild(OwnedLog target, long segmentOffset) throws IOException {
-    @Nullable ScrubView[] taken = new ScrubView[1];
-    target.guarded(log -> {
-      if (log.activeSegmentBaseOffset() == segmentOffset) {
-        // Appends go on in the next one.
-        log.roll();
-      }
-      taken[0] = log.repairs().scrubView(segmentOffset);
-    });
-    ScrubView view = taken[0];
+    ScrubView view =
+        target.compute(log -> {
+          if (log.activeSegmentBaseOffset() == segmentOffset) {
+            // Appends go on in the next one.
+            log.roll();
+          }
+          return log.repairs().scrubView(segmentOffset);
+        });
     if (view == null) {
       return false;
     }
@@ -44,22 +43,16 @@ final class IndexMending {
   }
 
   private static boolean replace(OwnedLog target, ScrubView view) throws IOException {
-    @Nullable IndexRepair[] begun = new IndexRepair[1];
-    target.guarded(log -> begun[0] = log.repairs().beginIndexRepair(view));
-    return complete(target, view, begun[0]);
+    return complete(target, view, target.compute(log -> log.repairs().beginIndexRepair(view)));
   }
 
   /// Replaces a wrong transaction index of a sealed segment that was just scrubbed. Blocks.
   ///
   /// @return whether it was replaced
   static boolean checkAborts(OwnedLog target, ScrubView view) throws IOException {
-    @Nullable AbortIndexCheck[] taken = new AbortIndexCheck[1];
-    target.guarded(log -> taken[0] = log.repairs().checkAborts(view));
-    @Nullable IndexRepair[] begun = new IndexRepair[1];
-    if (taken[0] instanceof AbortIndexCheck check && check.isWrong()) {
-      target.guarded(_ -> begun[0] = check.beginRepair());
-    }
-    return complete(target, view, begun[0]);
+    return target.compute(log -> log.repairs().checkAborts(view)) instanceof AbortIndexCheck check
+        && check.isWrong()
+        && complete(target, view, target.compute(_ -> check.beginRepair()));
   }
 
   private static boolean complete(OwnedLog target, ScrubView view, @Nullable IndexRepair repair)
@@ -68,15 +61,11 @@ final class IndexMending {
       return false;
     }
     repair.build(view.file());
-    boolean[] mended = new boolean[1];
-    target.guarded(log -> mended[0] = repair.finish());
-    return mended[0];
+    return target.test(_ -> repair.finish());
   }
 
   private static boolean areSound(OwnedLog target, ScrubView view) throws IOException {
-    @Nullable StoredIndexes[] opened = new StoredIndexes[1];
-    target.guarded(log -> opened[0] = log.repairs().storedIndexes(view));
-    StoredIndexes stored = opened[0];
+    StoredIndexes stored = target.compute(log -> log.repairs().storedIndexes(view));
     if (stored == null) {
       return true;
     }

@@ -118,12 +118,10 @@ final class LogScrub {
   }
 
   private @Nullable ScrubView view() throws IOException {
-    ScrubView[] taken = new ScrubView[1];
-    target.guarded(log -> {
+    return target.compute(log -> {
       endOffset = Math.min(endOffset, log.logEndOffset());
-      taken[0] = log.repairs().scrubView(Math.max(segment, log.firstSegmentOffset()));
+      return log.repairs().scrubView(Math.max(segment, log.firstSegmentOffset()));
     });
-    return taken[0];
   }
 
   private void begin(ScrubView view) throws IOException {
@@ -213,9 +211,7 @@ final class LogScrub {
   }
 
   private boolean obstructsLogStart(ScrubView view, CorruptRange range) throws IOException {
-    boolean[] obstructs = new boolean[1];
-    target.guarded(log -> obstructs[0] = log.repairs().obstructsLogStart(view, range));
-    return obstructs[0];
+    return target.test(log -> log.repairs().obstructsLogStart(view, range));
   }
 
   /// A second look: it may have been repaired meanwhile, or read wrongly.
@@ -229,17 +225,15 @@ final class LogScrub {
   }
 
   private void report(ScrubView view, CorruptRange range) throws IOException {
-    CorruptRange[] known = new CorruptRange[1];
-    boolean[] news = new boolean[1];
-    target.guarded(log -> {
-      int before = log.corruption().size();
-      known[0] = log.repairs().note(view, range);
-      news[0] = log.corruption().size() > before;
-    });
-    if (news[0]) {
-      figures.onCorrupt();
-    }
-    CorruptRange noted = known[0];
+    CorruptRange noted =
+        target.compute(log -> {
+          int before = log.corruption().size();
+          CorruptRange known = log.repairs().note(view, range);
+          if (log.corruption().size() > before) {
+            figures.onCorrupt();
+          }
+          return known;
+        });
     if (noted != null) {
       // They may have ended there.
       mendIndexes(view);

@@ -1,6 +1,7 @@
 package io.millrace.log.compact;
 
 import io.millrace.log.CompactionRange;
+import io.millrace.log.PartitionLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.OwnedLog;
 import io.millrace.runtime.Clock;
@@ -193,31 +194,30 @@ final class DirectoryCompactor {
   ///
   /// @param onCorrupt gets a corrupt log and its uncompacted bytes
   private @Nullable Due assess(OwnedLog target, ObjLongConsumer<OwnedLog> onCorrupt) {
-    @Nullable Due[] due = new Due[1];
     try {
-      target.guarded(log -> {
-        if (log.config().compact()) {
-          if (target.hosted().partition().topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
-            log.compactable().keepMemberRecords(shared.keepMemberRecords.get());
-          }
-          long nowMs = shared.clock.wallMs();
-          log.compactable().rollIfOverdue(nowMs);
-          CompactionRange range = log.compactable().range(nowMs, target.owner().highWatermark());
-          double ratio = range.dirtyRatio();
-          if (range.overdue()
-              || log.compactable().hasOverdueTombstones(range, nowMs)
-              || ratio > log.config().compaction().minDirtyRatio()) {
-            due[0] = new Due(target, range);
-          }
-          if (!log.corruption().isEmpty()) {
-            onCorrupt.accept(target, log.size() - range.cleanBytes());
-          }
-        }
-      });
+      return target.compute(log -> log.config().compact() ? assess(target, log, onCorrupt) : null);
     } catch (IOException e) {
       shared.host.failed(directory, e);
+      return null;
     }
-    return due[0];
+  }
+
+  private @Nullable Due assess(
+      OwnedLog target, PartitionLog log, ObjLongConsumer<OwnedLog> onCorrupt) throws IOException {
+    if (target.hosted().partition().topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)) {
+      log.compactable().keepMemberRecords(shared.keepMemberRecords.get());
+    }
+    long nowMs = shared.clock.wallMs();
+    log.compactable().rollIfOverdue(nowMs);
+    CompactionRange range = log.compactable().range(nowMs, target.owner().highWatermark());
+    if (!log.corruption().isEmpty()) {
+      onCorrupt.accept(target, log.size() - range.cleanBytes());
+    }
+    return range.overdue()
+            || log.compactable().hasOverdueTombstones(range, nowMs)
+            || range.dirtyRatio() > log.config().compaction().minDirtyRatio()
+        ? new Due(target, range)
+        : null;
   }
 
   private void proceed(Run run, boolean takesLarge) {

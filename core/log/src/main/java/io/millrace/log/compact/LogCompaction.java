@@ -164,8 +164,7 @@ final class LogCompaction {
 
   /// Takes down what is to be done; false where there is nothing.
   private boolean begin() throws IOException {
-    boolean[] due = new boolean[1];
-    target.guarded(log -> {
+    return target.test(log -> {
       CompactionRange now = log.compactable().range(nowMs, target.owner().highWatermark());
       range = now;
       sources = log.compactable().sources(now);
@@ -179,9 +178,8 @@ final class LogCompaction {
       pass.keepMemberRecords(log.compactable().keepsMemberRecords());
       lastBatches = log.compactable().lastBatches();
       cuts = log.truncations();
-      due[0] = now.dirtyBytes() > 0 || log.compactable().hasOverdueTombstones(now, nowMs);
+      return now.dirtyBytes() > 0 || log.compactable().hasOverdueTombstones(now, nowMs);
     });
-    return due[0];
   }
 
   /// Of the segment that is read now; null behind the last one.
@@ -191,14 +189,12 @@ final class LogCompaction {
       if (phase == Phase.WRITING && writer == null && !beginGroup()) {
         return null;
       }
-      DiskFile[] opened = new DiskFile[1];
-      target.guarded(log -> opened[0] = log.compactable().open(source));
-      if (opened[0] == null) {
+      file = target.compute(log -> log.compactable().open(source));
+      if (file == null) {
         phase = Phase.OVER;
         return null;
       }
-      file = opened[0];
-      scanner = new BatchScanner(opened[0], 0, source.size(), BUFFER_BYTES, !isReadingHeaders());
+      scanner = new BatchScanner(file, 0, source.size(), BUFFER_BYTES, !isReadingHeaders());
     }
     return scanner;
   }
@@ -216,19 +212,19 @@ final class LogCompaction {
 
   /// Begins the segment in which the next sources are put together.
   private boolean beginGroup() throws IOException {
-    SegmentWriter[] begun = new SegmentWriter[1];
-    target.guarded(log -> {
-      LogConfig config = log.config();
-      List<CompactionSource> group = group(config);
-      var segment = log.compactable().begin(Workshop.COMPACTION, group.getFirst().baseOffset());
-      if (segment != null) {
-        if (rewriter == null) {
-          rewriter = pass().rewriter(config.compaction().tombstoneMs(), lastBatches);
-        }
-        begun[0] = new SegmentWriter(segment, group, rewriter, config.indexIntervalBytes(), cuts);
-      }
-    });
-    writer = begun[0];
+    writer =
+        target.compute(log -> {
+          LogConfig config = log.config();
+          List<CompactionSource> group = group(config);
+          var segment = log.compactable().begin(Workshop.COMPACTION, group.getFirst().baseOffset());
+          if (segment == null) {
+            return null;
+          }
+          if (rewriter == null) {
+            rewriter = pass().rewriter(config.compaction().tombstoneMs(), lastBatches);
+          }
+          return new SegmentWriter(segment, group, rewriter, config.indexIntervalBytes(), cuts);
+        });
     if (writer == null) {
       phase = Phase.OVER;
     }

@@ -12,7 +12,6 @@ import io.millrace.log.segment.Segment;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -129,26 +128,20 @@ final class SegmentRefill {
   }
 
   private boolean exchange(CompactionSource from, Segment to) throws IOException {
-    List<Path> old = new ArrayList<>();
-    boolean[] done = new boolean[1];
-    long[] delayMs = new long[1];
-    target.guarded(log -> {
-      List<CorruptRange> corruption =
-          log.corruption().stream()
-              .filter(one -> one.segmentOffset() == range.segmentOffset())
-              .toList();
-      List<Path> files =
-          log.truncations() == cuts && covers(corruption)
+    List<Path> old =
+        target.compute(log -> {
+          List<CorruptRange> corruption =
+              log.corruption().stream()
+                  .filter(one -> one.segmentOffset() == range.segmentOffset())
+                  .toList();
+          return log.truncations() == cuts && covers(corruption)
               ? log.compactable().exchange(List.of(from), corruption, to)
               : null;
-      done[0] = files != null;
-      if (files != null) {
-        old.addAll(files);
-      }
-      delayMs[0] = log.config().fileDeleteDelayMs();
-    });
-    host.removeLater(target.hosted().directory(), old, delayMs[0]);
-    return done[0];
+        });
+    if (old != null) {
+      host.removeLater(target.hosted().directory(), old, SegmentWriter.deleteDelayMs(target));
+    }
+    return old != null;
   }
 
   private boolean covers(List<CorruptRange> corruption) {

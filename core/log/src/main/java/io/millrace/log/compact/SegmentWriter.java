@@ -10,8 +10,8 @@ import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// Writes one new segment out of one or more old ones, and puts it in their place.
 final class SegmentWriter {
@@ -84,35 +84,31 @@ final class SegmentWriter {
       segment.seal();
       segment.file().writeBack();
       segment.sync();
-      RemovalListener[] listener = {RemovalListener.NONE};
-      target.guarded(log -> listener[0] = log.compactable().announceExchange(sources));
-      listener[0].sync();
+      if (target.compute(log -> log.compactable().announceExchange(sources))
+          instanceof RemovalListener listener) {
+        listener.sync();
+      }
       synced = true;
     } finally {
       if (!synced) {
         discard(target);
       }
     }
-    List<Path> old = new ArrayList<>();
-    boolean[] exchanged = new boolean[1];
-    long[] delayMs = new long[1];
-    target.guarded(log -> {
-      List<Path> files =
-          log.truncations() == cuts && !log.config().tier().enabled()
-              ? log.compactable().exchange(sources, List.of(), segment)
-              : null;
-      exchanged[0] = files != null;
-      if (files != null) {
-        old.addAll(files);
-      }
-      delayMs[0] = log.config().fileDeleteDelayMs();
-    });
-    if (!exchanged[0]) {
+    List<Path> old =
+        target.compute(log ->
+            log.truncations() == cuts && !log.config().tier().enabled()
+                ? log.compactable().exchange(sources, List.of(), segment)
+                : null);
+    if (old == null) {
       discard(target);
       return false;
     }
-    host.removeLater(target.hosted().directory(), old, delayMs[0]);
+    host.removeLater(target.hosted().directory(), old, deleteDelayMs(target));
     return true;
+  }
+
+  static long deleteDelayMs(OwnedLog target) throws IOException {
+    return Objects.requireNonNullElse(target.compute(log -> log.config().fileDeleteDelayMs()), 0L);
   }
 
   void discard(OwnedLog target) throws IOException {

@@ -2,6 +2,7 @@ package io.millrace.log.hosted;
 
 import io.millrace.log.Trashable;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /// A log that background work goes through, with whoever holds its guard.
 public record OwnedLog(HostedLog hosted, LogOwner owner) {
@@ -11,14 +12,20 @@ public record OwnedLog(HostedLog hosted, LogOwner owner) {
   ///
   /// @return whether it ran
   public boolean guarded(LogOwner.LogStep step) throws IOException {
-    boolean[] ran = new boolean[1];
-    owner.guarded(log -> {
-      if (log == hosted.log()) {
-        ran[0] = true;
-        step.run(log);
-      }
+    return test(log -> {
+      step.run(log);
+      return true;
     });
-    return ran[0];
+  }
+
+  /// As [#guarded], for a step with a result. Null if it has not run.
+  public <T> @Nullable T compute(LogOwner.LogFunction<T> step) throws IOException {
+    return owner.compute(log -> log == hosted.log() ? step.apply(log) : null);
+  }
+
+  /// As [#compute]. False if the step has not run.
+  public boolean test(LogOwner.LogFunction<Boolean> step) throws IOException {
+    return Boolean.TRUE.equals(compute(step));
   }
 
   public boolean guardedForTrash(Trashable.Step step) throws IOException {
