@@ -4,6 +4,7 @@ import io.millrace.security.certificate.Certificates;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SaslConfigs;
@@ -32,16 +33,19 @@ public final class Authentication {
   private final KafkaPrincipalBuilder principals;
   private final SignInObserver observer;
   private final @Nullable ClientListener clients;
+  private final @Nullable RenewableTls certificates;
 
   private Authentication(
       KafkaPrincipalBuilder connectionPrincipals,
       KafkaPrincipalBuilder principals,
       SignInObserver observer,
-      @Nullable ClientListener clients) {
+      @Nullable ClientListener clients,
+      @Nullable RenewableTls certificates) {
     this.connectionPrincipals = connectionPrincipals;
     this.principals = principals;
     this.observer = observer;
     this.clients = clients;
+    this.certificates = certificates;
   }
 
   /// @param settings of the listener
@@ -63,17 +67,28 @@ public final class Authentication {
             kerberos ? KerberosTickets.names(settings) : null,
             SslPrincipalMapper.fromRules(tlsRules));
     KafkaPrincipalBuilder configured = PrincipalBuilders.of(settings, standard);
-    return new Authentication(sasl ? standard : configured, configured, SignInObserver.NONE, null);
+    return new Authentication(
+        sasl ? standard : configured, configured, SignInObserver.NONE, null, null);
   }
 
   /// The same, with somebody who hears who signs in.
   public Authentication observedBy(SignInObserver other) {
-    return new Authentication(connectionPrincipals, principals, other, clients);
+    return new Authentication(connectionPrincipals, principals, other, clients, certificates);
   }
 
   /// The same, with the checks and the counts of a broker's listener.
   public Authentication at(ClientListener listener) {
-    return new Authentication(connectionPrincipals, principals, observer, listener);
+    return new Authentication(connectionPrincipals, principals, observer, listener, certificates);
+  }
+
+  /// The same, with the stores that verify the clients' certificates.
+  public Authentication verifiedBy(@Nullable RenewableTls tls) {
+    return new Authentication(connectionPrincipals, principals, observer, clients, tls);
+  }
+
+  /// A sentence if a new connection has resumed a session whose certificate has expired.
+  public Optional<String> expiry(@Nullable SSLSession tls) {
+    return tls == null || certificates == null ? Optional.empty() : certificates.expiry(tls);
   }
 
   /// Counts an authenticated client as connected, until the result is run.

@@ -1,8 +1,8 @@
 package io.millrace.security;
 
 import io.millrace.runtime.TlsSettings;
+import io.millrace.security.certificate.Certificates;
 import io.millrace.security.certificate.Revocations;
-import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -55,22 +55,38 @@ record CertificateChange(
       throw new ConfigException("the new certificate lacks the extended key usage serverAuth");
     }
     if (ofNodes && serves) {
-      checkOtherNodes(
-          before.settings(), after.settings(), isOver(old) || revocations.refusal(old).isPresent());
+      TlsTrials.requireConnection(
+          after.settings(),
+          after.settings(),
+          "Other nodes would not trust the new certificate, because the new trust store does not");
     }
   }
 
-  private static void checkOtherNodes(TlsSettings old, TlsSettings next, boolean oldIsInvalid) {
+  /// Assumes that the other nodes have files like those in use.
+  ///
+  /// @throws ConfigException if they and this node could then not connect
+  void checkOtherNodes(boolean ofNodes) {
+    if (!ofNodes || after.chain().isEmpty() || !permitsServers(after.chain().getFirst())) {
+      return;
+    }
+    TlsSettings old = before.settings();
+    TlsSettings next = after.settings();
     TlsTrials.requireConnection(
         old,
         next.withoutClientAuth(next.name()),
         "Other nodes would not trust the new certificate");
-    TlsTrials.requireConnection(
-        next, next, "The new trust store does not trust the new certificate");
-    if (!oldIsInvalid) {
+    if (before.chain().stream().allMatch(Certificates::isCurrent)
+        && revocations.refusal(before.chain()).isEmpty()) {
       TlsTrials.requireConnection(
           next, old, "The certificates of other nodes would not be trusted");
     }
+  }
+
+  /// Whether a connection with the new files shows that the other node has the new CA: it verifies
+  /// the new certificate, or its own cannot be of the former CA.
+  boolean suitsTrial() {
+    return after.settings().clientCertificate() == TlsSettings.ClientCertificate.REQUIRED
+        || !after.trusts(before.chain());
   }
 
   private static boolean permitsServers(X509Certificate certificate) {
@@ -96,6 +112,11 @@ record CertificateChange(
     }
     Set<List<?>> missing = new HashSet<>(alternativeNames(old));
     missing.removeAll(alternativeNames(next));
+    // An address that was wrongly given as a DNS name.
+    missing.removeIf(name ->
+        name.getLast() instanceof String host
+            && Certificates.isAddress(host)
+            && Certificates.isValidFor(next, host));
     boolean correctsHost = !before.isValidFor(advertisedHost) && after.isValidFor(advertisedHost);
     if (isOff(BrokerSecurityConfigs.SSL_ALLOW_SAN_CHANGES_CONFIG)
         && !missing.isEmpty()
@@ -119,17 +140,6 @@ record CertificateChange(
       return names == null ? List.of() : names;
     } catch (CertificateParsingException e) {
       throw new ConfigException("the alternative names cannot be read: " + e.getMessage());
-    }
-  }
-
-  private static boolean isOver(List<X509Certificate> chain) {
-    try {
-      for (X509Certificate certificate : chain) {
-        certificate.checkValidity();
-      }
-      return false;
-    } catch (CertificateException _) {
-      return true;
     }
   }
 }

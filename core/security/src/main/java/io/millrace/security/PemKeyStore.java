@@ -1,19 +1,15 @@
 package io.millrace.security;
 
+import io.millrace.security.certificate.CertificatePaths;
+import io.millrace.security.certificate.Der;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,10 +29,6 @@ public record PemKeyStore(String key, String chain) {
       Pattern.compile("-----BEGIN CERTIFICATE-----([^-]+)-----END");
   private static final Pattern TRADITIONAL_KEY =
       Pattern.compile("-----BEGIN (?:RSA|EC) PRIVATE KEY-----(.+?)-----END", Pattern.DOTALL);
-
-  private static final int INTEGER = 0x02;
-  private static final int OCTET_STRING = 0x04;
-  private static final int SEQUENCE = 0x30;
 
   /// With a PKCS#8 key and the leaf first. Equal to this one if nothing needs converting.
   ///
@@ -63,23 +55,23 @@ public record PemKeyStore(String key, String chain) {
         convertsKey ? pkcs8(traditional, ordered.getFirst()) : key, orderedText.toString());
   }
 
-  /// Each certificate followed by its issuer's; unchanged if they do not form a single chain.
+  /// The leaf's path, and then the cross-signatures that continue it for clients with another root.
+  /// Unchanged without a single leaf.
   private static List<X509Certificate> leafFirst(List<X509Certificate> certificates) {
-    for (X509Certificate leaf : certificates) {
-      Set<X509Certificate> rest = new LinkedHashSet<>(certificates);
-      List<X509Certificate> ordered = new ArrayList<>();
-      Optional<X509Certificate> next = Optional.of(leaf);
-      while (next.isPresent()) {
-        rest.remove(next.get());
-        ordered.add(next.get());
-        X500Principal issuer = next.get().getIssuerX500Principal();
-        next = rest.stream().filter(it -> it.getSubjectX500Principal().equals(issuer)).findFirst();
-      }
-      if (rest.isEmpty()) {
-        return ordered;
-      }
+    List<X509Certificate> leaves = CertificatePaths.leaves(certificates);
+    if (leaves.size() != 1) {
+      return certificates;
     }
-    return certificates;
+    List<X509Certificate> ordered = new ArrayList<>();
+    List<X509Certificate> rest = new ArrayList<>(certificates);
+    List<X509Certificate> next = leaves;
+    while (!next.isEmpty()) {
+      ordered.addAll(CertificatePaths.among(rest).ofAny(next));
+      rest.removeAll(ordered);
+      X500Principal issuer = ordered.getLast().getIssuerX500Principal();
+      next = rest.stream().filter(it -> it.getSubjectX500Principal().equals(issuer)).toList();
+    }
+    return ordered;
   }
 
   /// PKCS#8 (RFC 5208) wraps a traditional key with a version and an algorithm identifier, which is
@@ -90,48 +82,19 @@ public record PemKeyStore(String key, String chain) {
           "an encrypted key must be in PKCS#8 format; `openssl pkcs8 -topk8` converts it");
     }
     byte[] key = decode(traditional);
-    ByteBuffer fields = derContent(ByteBuffer.wrap(key));
-    derContent(fields); // the version
-    if (fields.get() != SEQUENCE) { // Otherwise it is PKCS#8 already, with the wrong label.
+    ByteBuffer fields = Der.content(ByteBuffer.wrap(key));
+    Der.content(fields); // the version
+    if (fields.get() != Der.SEQUENCE) { // Otherwise it is PKCS#8 already, with the wrong label.
       ByteBuffer algorithm =
-          derContent(derContent(ByteBuffer.wrap(leaf.getPublicKey().getEncoded())));
+          Der.content(Der.content(ByteBuffer.wrap(leaf.getPublicKey().getEncoded())));
       key =
-          der(
-              SEQUENCE,
-              der(INTEGER, new byte[1]),
-              der(SEQUENCE, Utils.toArray(algorithm)),
-              der(OCTET_STRING, key));
+          Der.element(
+              Der.SEQUENCE,
+              Der.element(Der.INTEGER, new byte[1]),
+              Der.element(Der.SEQUENCE, Utils.toArray(algorithm)),
+              Der.element(Der.OCTET_STRING, key));
     }
     return encode("PRIVATE KEY", key);
-  }
-
-  /// Consumes one DER element and returns its content.
-  private static ByteBuffer derContent(ByteBuffer in) {
-    in.get(); // the tag
-    int length = in.get();
-    if (length < 0) {
-      byte[] digits = new byte[length & 0x7F];
-      in.get(digits);
-      length = new BigInteger(1, digits).intValue();
-    }
-    ByteBuffer content = in.slice(in.position(), length);
-    in.position(in.position() + length);
-    return content;
-  }
-
-  private static byte[] der(int tag, byte[]... parts) {
-    int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.write(tag);
-    if (length > 0xFF) {
-      out.write(0x82);
-      out.write(length >> 8);
-    } else if (length > 0x7F) {
-      out.write(0x81);
-    }
-    out.write(length);
-    Arrays.stream(parts).forEach(out::writeBytes);
-    return out.toByteArray();
   }
 
   private static byte[] decode(MatchResult block) {

@@ -1,6 +1,7 @@
 package io.millrace.security;
 
 import io.millrace.runtime.TlsSettings;
+import io.millrace.security.certificate.CertificatePaths;
 import io.millrace.security.certificate.Certificates;
 import io.millrace.security.certificate.Revocations;
 import java.security.cert.X509Certificate;
@@ -8,8 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +32,13 @@ public final class RenewableTls implements Supplier<TlsSettings> {
   private final Supplier<Revocations> revocations;
   private volatile TlsStores stores;
   private volatile String advertisedHost = "";
+
+  /// New files that are usable, but conflict with those in use.
+  private volatile @Nullable TlsStores onTrial;
+
+  /// One instance, because the network keeps a context for each.
+  private final Supplier<TlsSettings> trialSettings =
+      () -> onTrial instanceof TlsStores next ? next.settings() : get();
 
   /// Why the last try changed nothing, so that the log tells of it once.
   private volatile @Nullable String refusal;
@@ -49,6 +61,15 @@ public final class RenewableTls implements Supplier<TlsSettings> {
     this.stores = TlsStores.read(listener, ofTls(configs), revocations);
   }
 
+  public String listener() {
+    return listener;
+  }
+
+  /// A sentence if the client's certificate has expired, which a resumed session does not check.
+  Optional<String> expiry(SSLSession session) {
+    return stores.expiry(Certificates.ofPeer(session));
+  }
+
   /// Sets the host that peers compare with the certificate.
   public void advertise(String host) {
     advertisedHost = host;
@@ -61,7 +82,24 @@ public final class RenewableTls implements Supplier<TlsSettings> {
         .filter(_ -> !advertisedHost.isEmpty() && !stores.isValidFor(advertisedHost))
         .map(it ->
             "%s is not valid for the advertised host %s, only for %s"
-                .formatted(Certificates.describe(it), advertisedHost, Certificates.hosts(it)));
+                .formatted(
+                    Certificates.describe(it), advertisedHost, Certificates.describeHosts(it)));
+  }
+
+  /// The listener's certificate and its issuers, also those that are only in the trust store.
+  public List<X509Certificate> path() {
+    List<X509Certificate> chain = chain();
+    return chain.isEmpty() ? chain : paths().of(chain.getFirst());
+  }
+
+  /// The same with all other certificates of those issuers.
+  public List<X509Certificate> withIssuers() {
+    List<X509Certificate> chain = chain();
+    return chain.isEmpty() ? chain : paths().withIssuers(chain.getFirst());
+  }
+
+  private CertificatePaths paths() {
+    return CertificatePaths.among(Stream.concat(chain().stream(), trusted().stream()).toList());
   }
 
   /// Why the current files are not in use.
@@ -116,20 +154,35 @@ public final class RenewableTls implements Supplier<TlsSettings> {
   ///
   /// @throws KafkaException saying why they could not be used
   public void check(Map<String, ?> configs) {
-    successor(ofTls(configs));
+    Map<String, Object> settings = ofTls(configs);
+    if (stores.isOutdated(settings)) {
+      CertificateChange change = change(read(settings), settings);
+      change.check(ofNodes);
+      change.checkOtherNodes(ofNodes);
+    }
   }
 
   /// Uses the certificates of `configs` for new connections, where they are others than before. The
   /// log tells what has become of them.
   public synchronized void renew(Map<String, ?> configs) {
+    TlsStores tried = onTrial;
+    onTrial = null;
     try {
-      TlsStores next = successor(ofTls(configs));
-      if (next != stores) {
-        stores = next;
-        LOG.info(
-            "New connections to listener {} use a new certificate: {}",
-            listener,
-            describe(next.chain()));
+      Map<String, Object> settings = ofTls(configs);
+      if (stores.isOutdated(settings)) {
+        CertificateChange change =
+            change(tried == null || tried.isOutdated(settings) ? read(settings) : tried, settings);
+        change.check(ofNodes);
+        try {
+          change.checkOtherNodes(ofNodes);
+        } catch (ConfigException e) {
+          onTrial = change.suitsTrial() ? change.after() : null;
+          throw e;
+        }
+        use(change.after());
+      } else if (stores.hasExpiredSinceRead()) {
+        // New engines resume none of the sessions that peers have begun with that certificate.
+        stores = read(settings);
       }
       refusal = null;
     } catch (KafkaException | IllegalArgumentException e) {
@@ -144,14 +197,42 @@ public final class RenewableTls implements Supplier<TlsSettings> {
     }
   }
 
-  private TlsStores successor(Map<String, Object> configs) {
-    TlsStores last = stores;
-    if (!last.isOutdated(configs)) {
-      return last;
+  private TlsStores read(Map<String, Object> configs) {
+    return TlsStores.read(listener, configs, revocations);
+  }
+
+  private CertificateChange change(TlsStores next, Map<String, Object> configs) {
+    return new CertificateChange(stores, next, configs, advertisedHost, revocations.get());
+  }
+
+  private void use(TlsStores next) {
+    stores = next;
+    LOG.info(
+        "New connections to listener {} use a new certificate: {}",
+        listener,
+        describe(next.chain()));
+  }
+
+  /// The new files that [#renew] has refused only because other nodes might; null without such.
+  public @Nullable Supplier<TlsSettings> onTrial() {
+    return onTrial == null ? null : trialSettings;
+  }
+
+  /// Whether both listeners have the same certificates [#onTrial].
+  public boolean hasSameOnTrial(RenewableTls other) {
+    return onTrial instanceof TlsStores one
+        && other.onTrial instanceof TlsStores two
+        && one.chain().equals(two.chain())
+        && Set.copyOf(one.trusted()).equals(Set.copyOf(two.trusted()));
+  }
+
+  /// Uses the files [#onTrial], because the other nodes accept them.
+  public synchronized void passTrial() {
+    if (onTrial instanceof TlsStores next) {
+      use(next);
+      onTrial = null;
+      refusal = null;
     }
-    TlsStores next = TlsStores.read(listener, configs, revocations);
-    new CertificateChange(last, next, configs, advertisedHost, revocations.get()).check(ofNodes);
-    return next;
   }
 
   private static String describe(List<X509Certificate> chain) {

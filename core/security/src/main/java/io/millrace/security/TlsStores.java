@@ -22,8 +22,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
@@ -51,6 +53,7 @@ final class TlsStores {
   private final SslEngineFactory stores;
   private final TlsSettings settings;
   private final Trust trust;
+  private final long expiredWhenRead;
 
   /// The engines that a Kafka broker would use.
   private record KafkaEngines(
@@ -86,6 +89,7 @@ final class TlsStores {
     this.trust = trust;
     this.stores = stores;
     this.settings = settings;
+    this.expiredWhenRead = countExpired();
   }
 
   /// Blocks for the files.
@@ -214,6 +218,28 @@ final class TlsStores {
   boolean isOutdated(Map<String, Object> configs) {
     return trust.own.shouldBeRebuilt(TlsProperties.forKafka(configs))
         || !trust.applications.equals(ApplicationCas.read(configs));
+  }
+
+  /// Whether a certificate in the stores has expired since it was read.
+  boolean hasExpiredSinceRead() {
+    return countExpired() > expiredWhenRead;
+  }
+
+  private long countExpired() {
+    return Stream.concat(
+            chains(stores.keystore()).stream().flatMap(List::stream), trusted().stream())
+        .filter(it -> Certificates.expiry(it).isPresent())
+        .count();
+  }
+
+  /// A sentence if a full handshake would refuse a client because a certificate has expired. An
+  /// expired CA that is trusted, or that the path does not need, is no reason.
+  Optional<String> expiry(List<X509Certificate> chain) {
+    return chain.stream()
+        .limit(trust.allCas == null ? 1 : chain.size())
+        .flatMap(it -> Certificates.expiry(it).stream())
+        .findFirst()
+        .filter(_ -> trust.allCas == null || !trusts(chain));
   }
 
   /// False only if a client with this chain is known to be rejected.

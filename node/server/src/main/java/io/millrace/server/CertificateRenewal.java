@@ -6,6 +6,8 @@ import io.millrace.runtime.PeriodicTask;
 import io.millrace.runtime.World;
 import io.millrace.server.certificate.CertificateWatch;
 import io.millrace.server.certificate.NodeRevocations;
+import io.millrace.server.certificate.PeerTrial;
+import java.util.concurrent.CompletableFuture;
 
 /// Looks for new certificates and a new CRL: after each change of this node's own settings, also
 /// where it brings no new value, and every ten seconds for files that were written anew.
@@ -16,7 +18,8 @@ record CertificateRenewal(
     ConfigView configs,
     ListenerSecurity security,
     NodeRevocations revocations,
-    CertificateWatch watch) {
+    CertificateWatch watch,
+    PeerTrial trial) {
   private static final long INTERVAL_MS = 10_000;
 
   /// @param loop that the intervals are counted on
@@ -29,13 +32,15 @@ record CertificateRenewal(
   }
 
   private void renew(Runnable done) {
+    CompletableFuture<?> tried = CompletableFuture.completedFuture(null);
     try {
       security.renewCertificates(configs.current().values());
+      tried = trial.run(security.listeners());
       revocations.reload(security.listeners());
       revocations.persist();
       watch.logChanges();
     } finally {
-      done.run();
+      var _ = tried.whenComplete((_, _) -> done.run());
     }
   }
 }

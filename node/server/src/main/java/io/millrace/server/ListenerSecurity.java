@@ -290,8 +290,10 @@ public final class ListenerSecurity {
   /// The authentication of a listener that is being bound.
   Authentication bind(Listener listener) throws NodeStartException {
     ListenerName name = listener.name();
+    RenewableTls tls = tls(name) instanceof RenewableTls renewable ? renewable : null;
+    Authentication authentication = authentication(name).verifiedBy(tls);
     if (listener.role() != ListenerRole.BROKER) {
-      return authentication(name);
+      return authentication;
     }
 
     var clients =
@@ -303,9 +305,9 @@ public final class ListenerSecurity {
                 ? enabled
                 : List.of(),
             Set.copyOf(SuperUsers.in(config.values().originals())),
-            tls(name) instanceof RenewableTls tls ? tls : null);
+            tls);
     clientListeners.add(clients);
-    return authentication(name).at(clients);
+    return authentication.at(clients);
   }
 
   /// The broker's bound listeners.

@@ -40,6 +40,7 @@ import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.balancer.Balancers;
 import io.millrace.server.certificate.CertificateWatch;
 import io.millrace.server.certificate.NodeRevocations;
+import io.millrace.server.certificate.PeerTrial;
 import io.millrace.server.changes.ChangeLines;
 import io.millrace.server.changes.Lags;
 import io.millrace.server.clock.ClockCheck;
@@ -195,7 +196,8 @@ public final class NodeAssembly {
       if (security.hasTls()) {
         revocations.open(
             new MetadataRows(quorumNode.controllerChannel(), dutyLoop), security.listeners());
-        new CertificateRenewal(world, configs, security, revocations, watch).begin(dutyLoop);
+        var trial = new PeerTrial(world, config, this::seen, dutyLoop);
+        new CertificateRenewal(world, configs, security, revocations, watch, trial).begin(dutyLoop);
       }
       NodeAuthorizer rights =
           NodeAuthorizer.of(

@@ -3,6 +3,8 @@ package io.millrace.cli.cert;
 import io.millrace.cli.client.HostPort;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
+import io.millrace.security.certificate.CertificatePaths;
+import io.millrace.security.certificate.Certificates;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
@@ -83,7 +85,13 @@ final class CertCheck implements Callable<Integer> {
       String host = address.getValue().getHostString();
       Listener shown = Listener.ask(host, address.getValue().getPort(), authorities);
       Facts facts = Facts.of(shown.chain().getFirst(), Instant.now());
-      List<String> problems = problems(host, shown.fits(), facts);
+      List<String> problems =
+          problems(
+              host,
+              shown.fits(),
+              new CertificatePaths(
+                      authorities.isEmpty() ? shown.chain() : authorities, shown.chain())
+                  .of(shown.chain().getFirst()));
       if (!shown.handshakeFailure().isEmpty()) {
         problems.add("the handshake fails: " + shown.handshakeFailure());
       }
@@ -94,8 +102,8 @@ final class CertCheck implements Callable<Integer> {
       status = problems.isEmpty() ? status : ExitCode.FAILED;
     }
     for (Advertised own : config == null ? List.<Advertised>of() : Advertised.by(config)) {
-      Facts facts = Facts.of(own.certificate(), Instant.now());
-      List<String> problems = problems(own.host(), own.fits(), facts);
+      Facts facts = Facts.of(own.path().getFirst(), Instant.now());
+      List<String> problems = problems(own.host(), own.fits(), own.path());
       problems.addAll(own.problems());
       print(own.listener() + "://" + Utils.formatAddress(own.host(), own.port()), facts, problems);
       status = problems.isEmpty() ? status : ExitCode.FAILED;
@@ -103,7 +111,8 @@ final class CertCheck implements Callable<Integer> {
     return status;
   }
 
-  private List<String> problems(String host, boolean fits, Facts facts) {
+  private List<String> problems(String host, boolean fits, List<X509Certificate> path) {
+    Facts facts = Facts.of(path.getFirst(), Instant.now());
     List<String> problems = new ArrayList<>();
     if (facts.daysLeft() < days) {
       problems.add(
@@ -117,7 +126,12 @@ final class CertCheck implements Callable<Integer> {
           "it is not valid for "
               + host
               + ", but for "
-              + (facts.hosts().isEmpty() ? "no host" : String.join(", ", facts.hosts())));
+              + (facts.hosts().isEmpty()
+                  ? "no host"
+                  : String.join(", ", Certificates.describeHosts(path.getFirst()))));
+    }
+    if (Certificates.isCurrent(path.getFirst())) {
+      CertificatePaths.problem(path).ifPresent(problems::add);
     }
     return problems;
   }

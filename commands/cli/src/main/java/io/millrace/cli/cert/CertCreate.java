@@ -16,6 +16,7 @@ import io.millrace.toolkit.cert.Facts;
 import io.millrace.toolkit.cert.Hosts;
 import io.millrace.toolkit.cert.IssuedCertificates;
 import io.millrace.toolkit.cert.Pem;
+import io.millrace.toolkit.cert.Signer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -62,8 +63,11 @@ final class CertCreate implements Callable<Integer> {
       description = "The directory of the CA and its certificates (default: certs).")
   Path directory = Path.of("certs");
 
-  @Option(names = "--days", paramLabel = "DAYS", description = "Validity in days (default: 825).")
-  int days = 825;
+  @Option(
+      names = "--days",
+      paramLabel = "DAYS",
+      description = "Validity in days (default: " + Authority.DEFAULT_DAYS + ").")
+  int days = Authority.DEFAULT_DAYS;
 
   @Option(names = "--replace", description = "Replace an existing NAME.pem.")
   boolean replace;
@@ -104,6 +108,10 @@ final class CertCreate implements Callable<Integer> {
     Authority authority = new Authority(directory);
     boolean first = !authority.exists();
     authority.create("Millrace CA");
+    if (!hosts.isEmpty()
+        && replaced.filter(it -> Certificates.hosts(it).containsAll(hosts)).isEmpty()) {
+      Signer.requirePermitted(authority.signer().chain(), meaning.commonName(), hosts);
+    }
     authority.issue(meaning.commonName(), hosts, days, file);
     if (json.wanted()) {
       console.json(

@@ -6,6 +6,8 @@ import io.millrace.admin.api.ManagementClient;
 import io.millrace.admin.credential.CredentialOperations;
 import io.millrace.admin.credential.CredentialOperations.RevokePlan;
 import io.millrace.admin.credential.CredentialOperations.RevokeRequest;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.command.AcceptOption;
 import io.millrace.cli.command.PlanOutput;
@@ -81,9 +83,8 @@ final class CertRevoke extends AdminCommand {
   @Override
   protected void check() {
     if (Files.exists(Path.of(certificate))) {
-      known = Pem.certificates(Path.of(certificate)).getFirst();
-      if (known.getSubjectX500Principal().equals(known.getIssuerX500Principal())
-          && known.getBasicConstraints() >= 0) {
+      known = Pem.leaf(Path.of(certificate));
+      if (Certificates.isSelfSigned(known) && known.getBasicConstraints() >= 0) {
         throw CommandFailure.usage(
             certificate + " is a root CA", "remove it from the nodes' trust stores instead");
       }
@@ -116,7 +117,7 @@ final class CertRevoke extends AdminCommand {
             Facts.serial(known),
             known.getIssuerX500Principal().getName(),
             known.getSubjectX500Principal().getName(),
-            known.getBasicConstraints() < 0 && Certificates.hosts(known).isEmpty(),
+            !Certificates.isCa(known) && Certificates.hosts(known).isEmpty(),
             accept.names());
   }
 
@@ -124,8 +125,9 @@ final class CertRevoke extends AdminCommand {
   protected int run(Admin admin) {
     var management = new ManagementClient(admin, client.timeoutSeconds() * 1_000);
     RevokePlan plan =
-        Failures.awaitSince08(
-            "nothing was revoked", management.read(CredentialOperations.REVOKE, request()));
+        withRiskOfCa(
+            Failures.awaitSince08(
+                "nothing was revoked", management.read(CredentialOperations.REVOKE, request())));
     if (execute) {
       accept.require(plan.review());
       apply(plan);
@@ -133,6 +135,22 @@ final class CertRevoke extends AdminCommand {
     }
     print(plan);
     return ExitCode.OK;
+  }
+
+  /// The nodes recognize only the CAs that they trust, or that a connected client has sent.
+  private RevokePlan withRiskOfCa(RevokePlan plan) {
+    if (known == null
+        || known.getBasicConstraints() < 0
+        || plan.review().risks().stream().anyMatch(it -> it.kind() == Risk.Kind.LOSES_ACCESS)) {
+      return plan;
+    }
+    Risk risk = CredentialOperations.revokesCa(plan.certificate().serial());
+    return new RevokePlan(
+        plan.certificate(),
+        plan.tokens(),
+        plan.usedBy(),
+        plan.unavailable(),
+        plan.review().and(Review.of(risk)));
   }
 
   /// A broker that uses the certificate can be cut off before it passes the response on. The

@@ -1,6 +1,7 @@
 package io.millrace.cli.cert;
 
 import io.millrace.cli.command.JsonOption;
+import io.millrace.security.certificate.CertificatePaths;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.cert.Facts;
@@ -36,8 +37,10 @@ final class CertShow implements Callable<Integer> {
   @Override
   public Integer call() {
     for (Path file : files) {
-      boolean key = Pem.hasKey(file);
-      for (X509Certificate certificate : Pem.certificates(file)) {
+      List<X509Certificate> all = Pem.certificates(file);
+      List<X509Certificate> withKey = Pem.hasKey(file) ? CertificatePaths.leaves(all) : List.of();
+      for (X509Certificate certificate : all) {
+        boolean key = withKey.indexOf(certificate) == 0;
         Facts facts = Facts.of(certificate, Instant.now());
         if (json.wanted()) {
           Map<String, Object> line = facts.json();
@@ -47,7 +50,6 @@ final class CertShow implements Callable<Integer> {
         } else {
           show(file, key, facts);
         }
-        key = false;
       }
     }
     return ExitCode.OK;

@@ -2,6 +2,7 @@ package io.millrace.cli.init;
 
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
+import io.millrace.toolkit.cert.Authority;
 import io.millrace.toolkit.cert.Facts;
 import io.millrace.toolkit.cert.Pem;
 import io.millrace.toolkit.cert.Signer;
@@ -53,7 +54,7 @@ final class CaOptions {
     }
     for (X509Certificate certificate : signer.chain()) {
       Facts facts = Facts.of(certificate, Instant.now());
-      if (facts.daysLeft() < ClusterFolder.CERTIFICATE_DAYS) {
+      if (facts.daysLeft() < Authority.DEFAULT_DAYS) {
         console.note(
             "warning: the CA %s %s, before the certificates that it signs"
                 .formatted(facts.subject(), facts.end()));

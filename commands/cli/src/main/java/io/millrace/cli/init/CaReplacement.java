@@ -79,6 +79,7 @@ public final class CaReplacement {
               "the next CA is already " + cas.next().signer(),
               "finish its replacement first, with millrace cert ca switch");
         }
+        ClusterFolder.requirePermitted(signer.chain(), plan, null);
         if (plan.names().suffix().isEmpty()) {
           accept.require(Review.of(sharedNames(signer)));
         }
@@ -139,9 +140,9 @@ public final class CaReplacement {
       }
       List<Path> files = new ArrayList<>();
       for (Node node : plan.nodes()) {
-        files.add(folder.renew(plan, node, ClusterFolder.CERTIFICATE_DAYS));
+        files.add(folder.renew(plan, node, Authority.DEFAULT_DAYS));
       }
-      files.add(folder.renewAdmin(plan, ClusterFolder.CERTIFICATE_DAYS));
+      files.add(folder.renewAdmin(plan, Authority.DEFAULT_DAYS));
       delete(cas.next());
       return new Result(
           files,
@@ -153,8 +154,14 @@ public final class CaReplacement {
     /// A lost key is one reason for a replacement.
     private static void keepPrevious(FolderCas cas) throws IOException {
       OwnerFile.createDirectories(cas.previous().directory());
-      cas.previous().trust(cas.chain());
-      if (Files.exists(cas.current().key())) {
+      List<X509Certificate> chain = cas.chain();
+      // A renewed root of the next CA can take the place of the former one in the chain.
+      cas.previous()
+          .trust(
+              cas.own().stream()
+                  .filter(ca -> chain.stream().anyMatch(it -> Certificates.isSameCa(it, ca)))
+                  .toList());
+      if (cas.current().hasKey()) {
         Files.copy(cas.current().key(), cas.previous().key());
       }
     }

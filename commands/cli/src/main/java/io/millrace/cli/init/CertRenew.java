@@ -26,8 +26,11 @@ public final class CertRenew extends FolderCommand {
       description = "Only these hosts (default: all of them, and the administrator).")
   List<String> hosts = List.of();
 
-  @Option(names = "--days", paramLabel = "DAYS", description = "Validity in days (default: 825).")
-  int days = ClusterFolder.CERTIFICATE_DAYS;
+  @Option(
+      names = "--days",
+      paramLabel = "DAYS",
+      description = "Validity in days (default: " + Authority.DEFAULT_DAYS + ").")
+  int days = Authority.DEFAULT_DAYS;
 
   @Option(
       names = "--bootstrap-name",
@@ -50,6 +53,7 @@ public final class CertRenew extends FolderCommand {
             .map(it -> plan.find(it).orElseThrow(() -> plan.unknownHost(it.host())))
             .toList();
     if (!plan.equals(stored)) {
+      ClusterFolder.requirePermitted(folder.cas().chain(), plan, stored);
       folder.store(plan);
     }
     List<Path> files = new ArrayList<>();

@@ -4,9 +4,10 @@ import io.millrace.cli.init.Plan.Listener;
 import io.millrace.cli.init.Plan.Node;
 import io.millrace.cli.node.FirstStart;
 import io.millrace.security.ApplicationCas;
+import io.millrace.security.certificate.Certificates;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.OwnerFile;
-import io.millrace.toolkit.cert.Facts;
+import io.millrace.toolkit.cert.Authority;
 import io.millrace.toolkit.cert.Pem;
 import io.millrace.toolkit.cert.Signer;
 import io.millrace.toolkit.input.NodeProperties;
@@ -14,10 +15,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Instant;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// for each host. The plan is stored before the files that follow from it, so a repeated run
 /// completes an interrupted one. Existing files keep their edits.
 final class ClusterFolder {
-  static final int CERTIFICATE_DAYS = 825;
-
   private static final String SETTINGS = "server.properties";
   private static final int TOKEN_BYTES = 24;
 
@@ -110,6 +110,32 @@ final class ClusterFolder {
     store(plan);
   }
 
+  /// Checks only the names that are new, so that a cluster can always renew its certificates.
+  ///
+  /// @param before null if all are new to this CA
+  /// @throws CommandFailure if clients would refuse a node's certificate from this CA
+  static void requirePermitted(List<X509Certificate> chain, Plan plan, @Nullable Plan before) {
+    Set<String> added = hostNames(plan);
+    if (before != null) {
+      added.removeAll(hostNames(before));
+    }
+    if (!added.isEmpty()) {
+      Signer.requirePermitted(chain, plan.names().node(), added);
+    }
+  }
+
+  private static Set<String> hostNames(Plan plan) {
+    Set<String> names = new LinkedHashSet<>();
+    plan.nodes().forEach(node -> names.addAll(new NodeFiles(plan, node).hostNames()));
+    return names;
+  }
+
+  /// Whether a node or the administrator has no certificate.
+  boolean lacksCertificate(Plan plan) {
+    return Files.notExists(adminCertificate())
+        || plan.nodes().stream().anyMatch(node -> Files.notExists(certificate(node)));
+  }
+
   void store(Plan plan) throws IOException {
     OwnerFile.write(planFile, plan.toJson() + "\n");
   }
@@ -164,14 +190,15 @@ final class ClusterFolder {
   }
 
   /// Writes the administrator's missing files, and corrects their paths if the directory has moved.
+  /// Without the CA's key, a missing certificate is left to the [CaReplacement].
   void completeAdmin(Plan plan) throws IOException {
     var text = new StringBuilder("bootstrap.servers=" + plan.bootstrap() + "\n");
     if (!plan.options().secure()) {
       write(adminProperties(), text::toString);
       return;
     }
-    if (Files.notExists(adminCertificate())) {
-      renewAdmin(plan, CERTIFICATE_DAYS);
+    if (Files.notExists(adminCertificate()) && cas.current().hasKey()) {
+      renewAdmin(plan, Authority.DEFAULT_DAYS);
     }
     text.append("security.protocol=SSL\nssl.keystore.type=PEM\nssl.truststore.type=PEM\n");
     write(adminProperties(), text::toString);
@@ -200,13 +227,13 @@ final class ClusterFolder {
     Path file = certificate(node);
     Set<String> names = new NodeFiles(plan, node).hostNames();
     if (Files.exists(file)) {
-      names.addAll(Facts.of(Pem.certificates(file).getFirst(), Instant.now()).hosts());
+      names.addAll(Certificates.hosts(Pem.leaf(file)));
     }
     OwnerFile.createDirectories(directory.resolve(node.host()));
     return cas.current().issue(plan.names().node(), List.copyOf(names), days, file);
   }
 
-  /// Writes a host's missing files.
+  /// Writes a host's missing files; its certificate only if the CA has its key.
   ///
   /// @return whether any was missing
   boolean complete(Plan plan, Node node) throws IOException {
@@ -214,9 +241,9 @@ final class ClusterFolder {
     OwnerFile.createDirectories(folder);
     var files = new NodeFiles(plan, node);
     boolean secure = plan.options().secure();
-    boolean written = secure && Files.notExists(certificate(node));
+    boolean written = secure && Files.notExists(certificate(node)) && cas.current().hasKey();
     if (written) {
-      renew(plan, node, CERTIFICATE_DAYS);
+      renew(plan, node, Authority.DEFAULT_DAYS);
     }
     written |= secure && write(folder.resolve("ca.pem"), () -> Pem.text(cas.own()));
     written |= write(folder.resolve(FirstStart.FILE), files::firstStart);

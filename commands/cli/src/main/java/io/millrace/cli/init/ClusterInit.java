@@ -6,6 +6,7 @@ import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.init.Plan.Listener;
 import io.millrace.cli.init.Plan.Node;
 import io.millrace.cli.profile.Profiles;
+import io.millrace.security.certificate.Certificates;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
@@ -140,10 +141,17 @@ public final class ClusterInit implements Callable<Integer> {
               : requested(stored);
       Set<String> warnings = PlanCheck.run(plan, stored);
       Signer signer = company.read(console);
+      if (stored == null && signer != null) {
+        ClusterFolder.requirePermitted(signer.chain(), plan, null);
+      } else if (stored != null && plan.options().secure() && folder.lacksCertificate(plan)) {
+        ClusterFolder.requirePermitted(folder.cas().current().signer().chain(), plan, stored);
+      }
       Map<String, Map<String, String>> changes = Map.of();
       if (stored == null) {
         folder.create(plan, signer);
-      } else if (signer != null && !folder.cas().own().contains(signer.chain().getFirst())) {
+      } else if (signer != null
+          && folder.cas().own().stream()
+              .noneMatch(it -> Certificates.isSameCa(it, signer.chain().getFirst()))) {
         throw CommandFailure.usage(
             directory + " has another CA", "to replace it, see millrace cert ca --help");
       } else if (!plan.equals(stored)) {

@@ -1,9 +1,9 @@
 package io.millrace.cli.init;
 
+import io.millrace.security.certificate.CertificatePaths;
 import io.millrace.toolkit.OwnerFile;
 import io.millrace.toolkit.cert.Authority;
 import io.millrace.toolkit.cert.Pem;
-import io.millrace.toolkit.cert.Signer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ final class FolderCas {
   /// The CA that signs, with its issuers. This needs no key.
   List<X509Certificate> chain() {
     List<X509Certificate> all = Pem.certificates(current.certificate());
-    return Signer.chain(all.getFirst(), all);
+    return CertificatePaths.among(without(all, ofApplications())).of(all.getFirst());
   }
 
   /// The cluster's own CAs.

@@ -25,7 +25,6 @@ final class SecureDev {
   static final KafkaPrincipal PRINCIPAL = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, USER);
   private static final String NODE = "node";
   private static final int PASSWORD_BYTES = 18;
-  private static final int CERTIFICATE_DAYS = 825;
 
   /// A certificate that ends sooner is replaced.
   private static final int SPARE_DAYS = 30;
@@ -87,7 +86,7 @@ final class SecureDev {
       Authority authority = new Authority(home);
       authority.create("Millrace dev");
       if (!Authority.lasts(home.resolve(NODE + ".pem"), SPARE_DAYS)) {
-        authority.issue(NODE, List.of("localhost", "127.0.0.1", "::1"), CERTIFICATE_DAYS);
+        authority.issue(NODE, List.of("localhost", "127.0.0.1", "::1"), Authority.DEFAULT_DAYS);
       }
       String secret = Files.readString(password()).strip();
       writeClientFiles(authority.certificate(), secret);

@@ -88,7 +88,7 @@ class CertCommandsTest {
       String bad = "127.0.0.1:" + listen(second, "node2.pem");
 
       CommandRun judged = CommandRun.of("cert", "check", good, "--ca", authority);
-      assertThat(judged.out()).contains("CN=node1", "in 825 days");
+      assertThat(judged.out()).contains("CN=node1", "in 823 days");
       assertThat(judged.status()).isZero();
 
       CommandRun refused = CommandRun.of("cert", "check", good, bad, "--json");
@@ -186,7 +186,7 @@ class CertCommandsTest {
                 .formatted(directory.resolve("data"), directory.resolve("node.pem")));
     CommandRun fitting = CommandRun.of("cert", "check", "-c", file.toString());
     assertThat(fitting.status()).as(fitting.err()).isZero();
-    assertThat(fitting.out()).contains("OUT://a.example.com:9092", "in 825 days");
+    assertThat(fitting.out()).contains("OUT://a.example.com:9092", "in 823 days");
 
     Files.writeString(file, Files.readString(file).replace("a.example.com", "a.example.org"));
     CommandRun other = CommandRun.of("cert", "check", "-c", file.toString());

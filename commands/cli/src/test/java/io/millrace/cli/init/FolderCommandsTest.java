@@ -17,6 +17,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -157,6 +158,50 @@ class FolderCommandsTest {
     assertThat(FolderCas.names(certificates("prod/127.0.0.1/ca.pem"))).containsExactly("CN=ec");
     assertThat(Certificates.isIssuedBy(leaf("prod/127.0.0.1/node.pem"), leaf("prod/ca.pem")))
         .isTrue();
+  }
+
+  @Test
+  void aCaIsReplacedAfterItsKeyAndOtherKeysAreLost() throws IOException {
+    init("prod", "127.0.0.1 --base-port " + unusedPort());
+    for (String file : List.of("admin.pem", "ca-key.pem", "127.0.0.1/node.pem")) {
+      Files.delete(home.resolve("prod").resolve(file));
+    }
+    assertThatThrownBy(() -> init("prod", "127.0.0.2 --add"))
+        .hasMessageContaining("ca-key.pem is missing");
+    assertThat(home.resolve("prod/plan.json")).content().doesNotContain("127.0.0.2");
+
+    succeeds("ca add");
+    succeeds("ca switch --accept unknown");
+    succeeds("ca retire --accept unknown");
+
+    assertThat(Certificates.isIssuedBy(leaf("prod/admin.pem"), leaf("prod/ca.pem"))).isTrue();
+  }
+
+  @Test
+  void aCertificateSpansNoMoreDaysThanAppleAccepts() {
+    init("prod", "h1");
+    succeeds("create web h2");
+
+    for (String file : List.of("prod/h1/node.pem", "prod/web.pem")) {
+      Facts facts = Facts.of(leaf(file), Instant.now());
+      assertThat(Duration.between(facts.from(), facts.until())).isLessThan(Duration.ofDays(825));
+    }
+  }
+
+  @Test
+  void aCaSignsNoHostThatItsNameConstraintsExclude() throws IOException {
+    String limited = companyCa("ec-limited", "ec-sec1");
+    assertThatThrownBy(() -> init("prod", "h1.example.com h2.example.org" + limited))
+        .hasMessageContaining("name constraints that exclude h2.example.org");
+    assertThat(home.resolve("prod")).doesNotExist();
+
+    init("prod", "h1.example.com" + limited);
+
+    assertThatThrownBy(() -> init("prod", "h2 --add")).hasMessageContaining("exclude h2");
+    assertThat(cert("renew --bootstrap-name kafka").err()).contains("exclude kafka");
+    assertThat(cert("create web web.example.org").err()).contains("exclude web.example.org");
+    succeeds("renew");
+    succeeds("create shop");
   }
 
   @Test

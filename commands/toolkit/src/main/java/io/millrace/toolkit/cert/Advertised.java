@@ -23,10 +23,10 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 /// A listener with TLS as a node's configuration describes it.
 ///
 /// @param host what clients are told to connect to
-/// @param certificate what they are shown there
+/// @param path the certificate that they are shown there, and its issuers
 /// @param problems found by the trial handshakes of a start
 public record Advertised(
-    String listener, String host, int port, X509Certificate certificate, List<String> problems) {
+    String listener, String host, int port, List<X509Certificate> path, List<String> problems) {
 
   /// All of a node, which need not run.
   ///
@@ -87,12 +87,11 @@ public record Advertised(
     } catch (KafkaException e) {
       problems.add(RenewableTls.reason(e));
     }
-    return new Advertised(
-        listener, endpoint.host(), endpoint.port(), tls.chain().getFirst(), problems);
+    return new Advertised(listener, endpoint.host(), endpoint.port(), tls.path(), problems);
   }
 
   /// Whether clients that compare names accept the certificate.
   public boolean fits() {
-    return Certificates.isValidFor(certificate, host);
+    return Certificates.isValidFor(path.getFirst(), host);
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
+import io.millrace.security.certificate.Certificates;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.OwnerFile;
@@ -29,6 +30,10 @@ import java.util.stream.Stream;
 
 /// A small certificate authority in a directory.
 public final class Authority {
+  /// A certificate begins a day early and includes its last second, and Apple's clients refuse a
+  /// server's that spans more than 825 days.
+  public static final int DEFAULT_DAYS = 823;
+
   /// How long the authority itself is good.
   private static final int YEARS = 10;
 
@@ -114,8 +119,29 @@ public final class Authority {
     Files.move(written, certificate(), StandardCopyOption.ATOMIC_MOVE);
   }
 
+  /// With the key's first valid certificate: during a replacement, a later one may be the next
+  /// CA's.
+  ///
+  /// @throws CommandFailure if the key is missing
   public Signer signer() {
-    return Signer.read(certificate(), key());
+    if (!hasKey()) {
+      throw CommandFailure.failed(
+          "the CA's key " + key() + " is missing",
+          "restore it from a copy, or replace the CA: see millrace cert ca --help");
+    }
+    return Signer.read(
+        certificate(),
+        key(),
+        ofKey ->
+            List.of(
+                ofKey.stream()
+                    .filter(Certificates::isCurrent)
+                    .findFirst()
+                    .orElse(ofKey.getFirst())));
+  }
+
+  public boolean hasKey() {
+    return Files.exists(key());
   }
 
   /// Makes a key and its certificate, for servers and clients.
@@ -155,8 +181,7 @@ public final class Authority {
 
   /// Whether a certificate is good for so many days yet.
   public static boolean lasts(Path file, int days) {
-    return Files.exists(file)
-        && Facts.of(Pem.certificates(file).getFirst(), Instant.now()).daysLeft() >= days;
+    return Files.exists(file) && Facts.of(Pem.leaf(file), Instant.now()).daysLeft() >= days;
   }
 
   private CommandFailure unwritten(IOException e) {

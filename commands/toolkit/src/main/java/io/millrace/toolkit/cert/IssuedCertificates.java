@@ -88,10 +88,10 @@ public final class IssuedCertificates {
         .toList();
   }
 
-  /// Empty for a missing file, a bare key, or the certificate of a CA.
+  /// Empty for a missing file, a bare key, the certificate of a CA, or several unrelated ones.
   public static Optional<X509Certificate> leaf(Path file) {
     try {
-      return Optional.of(Pem.certificates(file).getFirst())
+      return Optional.of(Pem.leaf(file))
           .filter(certificate -> certificate.getBasicConstraints() < 0);
     } catch (CommandFailure _) {
       return Optional.empty();

@@ -1,6 +1,7 @@
 package io.millrace.toolkit.cert;
 
 import io.millrace.security.PemKeyStore;
+import io.millrace.security.certificate.CertificatePaths;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.input.TextInput;
 import java.io.ByteArrayInputStream;
@@ -75,6 +76,19 @@ public final class Pem {
           "there is no certificate in " + file, "a PEM file has -----BEGIN CERTIFICATE-----");
     }
     return found;
+  }
+
+  /// The certificate that a file is about: the others, in any order, are its issuers.
+  ///
+  /// @throws CommandFailure if there is none, or several
+  public static X509Certificate leaf(Path file) {
+    List<X509Certificate> leaves = CertificatePaths.leaves(certificates(file));
+    if (leaves.size() != 1) {
+      throw CommandFailure.usage(
+          file + " has several certificates that are not the issuers of one",
+          "list them with millrace cert show, and copy the one that you mean into a file of its own");
+    }
+    return leaves.getFirst();
   }
 
   /// The key in a file, as PKCS#8, PKCS#1 or SEC1. Null unless it belongs to this certificate.

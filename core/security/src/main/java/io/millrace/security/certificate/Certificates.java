@@ -9,10 +9,8 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -25,8 +23,12 @@ public final class Certificates {
 
   private static final Pattern ADDRESS =
       Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|[0-9a-fA-F:]*:[0-9a-fA-F:.]*");
-  private static final int DNS_NAME = 2;
-  private static final int IP_ADDRESS = 7;
+  private static final int KEY_CERT_SIGN = 5;
+
+  // The types of a GeneralName.
+  static final int DNS_NAME = 2;
+  static final int DIRECTORY_NAME = 4;
+  static final int IP_ADDRESS = 7;
 
   private Certificates() {}
 
@@ -64,18 +66,53 @@ public final class Certificates {
     }
   }
 
+  /// Whether it is valid now by the system clock.
+  public static boolean isCurrent(X509Certificate certificate) {
+    try {
+      certificate.checkValidity();
+      return true;
+    } catch (CertificateExpiredException | CertificateNotYetValidException _) {
+      return false;
+    }
+  }
+
+  /// A sentence with the date unless it is valid now.
+  static Optional<String> invalidDates(X509Certificate certificate) {
+    return isCurrent(certificate)
+        ? Optional.empty()
+        : expiry(certificate)
+            .or(() ->
+                Optional.of(
+                    describe(certificate)
+                        + " is not valid before "
+                        + certificate.getNotBefore().toInstant()));
+  }
+
   public static boolean isAddress(String host) {
     return ADDRESS.matcher(host).matches();
   }
 
   /// The host names and addresses among the subject alternative names.
   public static List<String> hosts(X509Certificate certificate) {
+    return alternativeNames(certificate, DNS_NAME, IP_ADDRESS);
+  }
+
+  /// The same for a message, which marks an address that is wrongly given as a DNS name.
+  public static List<String> describeHosts(X509Certificate certificate) {
+    List<String> addresses = alternativeNames(certificate, IP_ADDRESS);
+    return hosts(certificate).stream()
+        .map(it ->
+            isAddress(it) && !addresses.contains(it) ? "DNS:" + it + " (not IP:" + it + ")" : it)
+        .toList();
+  }
+
+  private static List<String> alternativeNames(X509Certificate certificate, Integer... types) {
     try {
       Collection<List<?>> names = certificate.getSubjectAlternativeNames();
       return names == null
           ? List.of()
           : names.stream()
-              .filter(it -> it.getFirst().equals(DNS_NAME) || it.getFirst().equals(IP_ADDRESS))
+              .filter(it -> Stream.of(types).anyMatch(it.getFirst()::equals))
               .map(it -> String.valueOf(it.get(1)))
               .toList();
     } catch (CertificateParsingException _) {
@@ -84,14 +121,13 @@ public final class Certificates {
   }
 
   /// Whether a client that verifies host names accepts the certificate for this host. As in the
-  /// JDK, the common name counts if there is no DNS name.
+  /// JDK, an address must have the type IP, and the common name counts if there is no DNS name.
   public static boolean isValidFor(X509Certificate certificate, String host) {
-    Map<Boolean, List<String>> byType =
-        hosts(certificate).stream().collect(Collectors.partitioningBy(Certificates::isAddress));
     if (isAddress(host)) {
-      return byType.getOrDefault(true, List.of()).stream().anyMatch(it -> isSameAddress(it, host));
+      return alternativeNames(certificate, IP_ADDRESS).stream()
+          .anyMatch(it -> isSameAddress(it, host));
     }
-    List<String> names = byType.getOrDefault(false, List.of());
+    List<String> names = alternativeNames(certificate, DNS_NAME);
     if (names.isEmpty()) {
       names =
           Stream.of(certificate.getSubjectX500Principal().getName().split("[,+]"))
@@ -123,6 +159,22 @@ public final class Certificates {
     } catch (GeneralSecurityException _) {
       return false;
     }
+  }
+
+  public static boolean isSelfSigned(X509Certificate certificate) {
+    return isIssuedBy(certificate, certificate);
+  }
+
+  /// A root of version 1 has no extension that says so.
+  public static boolean isCa(X509Certificate certificate) {
+    return certificate.getBasicConstraints() >= 0
+        || (certificate.getVersion() < 3 && isSelfSigned(certificate));
+  }
+
+  /// Whether it is a CA whose key may sign certificates.
+  public static boolean maySign(X509Certificate certificate) {
+    boolean[] usage = certificate.getKeyUsage();
+    return isCa(certificate) && (usage == null || usage[KEY_CERT_SIGN]);
   }
 
   /// A CA with a new certificate for the same name and key remains the same CA.

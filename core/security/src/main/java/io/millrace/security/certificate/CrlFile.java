@@ -8,84 +8,88 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CRLException;
-import java.security.cert.CRLReason;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
-import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /// A file with certificate revocation lists, in PEM or DER. A fault never blocks traffic: the last
-/// readable content stays in effect, and so does an outdated list. Thread-safe.
+/// readable content stays in effect, and so does an outdated list. An incomplete file only adds to
+/// that content. Thread-safe.
 public final class CrlFile {
   public static final String SETTING = "ssl.crl.location";
 
-  private record Content(Set<CertificateId> revoked, long nextUpdateMs) {}
+  /// The JDK parses a list at once, into up to 25 times its size.
+  private static final int HEAP_SHARE = 64;
+
+  private record Version(long modifiedMs, long bytes, List<X509Certificate> authorities) {}
 
   private final Disk disk;
   private final Path file;
-  private volatile Content content = new Content(Set.of(), Long.MAX_VALUE);
+  private final long maxBytes;
+  private volatile CrlContent content = CrlContent.EMPTY;
   private volatile @Nullable String failure;
-  private List<Long> lastStamp = List.of();
+  private @Nullable Version parsed;
 
-  public CrlFile(Disk disk, Path file) {
+  public CrlFile(Disk disk, Path file, long heapBytes) {
     this.disk = disk;
     this.file = file;
+    this.maxBytes = heapBytes / HEAP_SHARE;
   }
 
-  /// Reads the file if it has changed, or could not be used before. Blocks.
+  /// Reads the file if it or the authorities have changed. Blocks.
   ///
   /// @param authorities a list that names one of them as its issuer must have its signature
   public synchronized void reload(List<X509Certificate> authorities) {
     try {
-      List<Long> stamp = List.of(disk.lastModifiedMs(file), disk.size(file));
-      if (!stamp.equals(lastStamp)) {
-        content = parse(disk.read(file), authorities);
-        lastStamp = stamp;
+      var version = new Version(disk.lastModifiedMs(file), disk.size(file), authorities);
+      if (version.bytes > maxBytes) {
+        throw new IOException(
+            "it has %s bytes, and the limit is %s, 1/%s of the heap. Raise -Xmx, or use a shorter list"
+                .formatted(version.bytes, maxBytes, HEAP_SHARE));
       }
-      failure = null;
-    } catch (IOException | GeneralSecurityException e) {
+      if (!version.equals(parsed)) {
+        parsed = version;
+        CrlContent next = CrlContent.of(parse(disk.read(file), authorities));
+        content =
+            next.gap() == null
+                ? next
+                : next.and(new CrlContent(content.revoked(), Long.MAX_VALUE, null));
+        failure = null;
+      }
+    } catch (IOException e) {
+      parsed = null;
       failure = e instanceof NoSuchFileException ? "it does not exist" : e.getMessage();
+    } catch (GeneralSecurityException e) {
+      failure = e.getMessage();
     }
   }
 
-  private static Content parse(byte[] bytes, List<X509Certificate> authorities)
+  private static List<X509CRL> parse(byte[] bytes, List<X509Certificate> authorities)
       throws GeneralSecurityException {
-    var lists =
-        CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(bytes));
+    List<X509CRL> lists =
+        CertificateFactory.getInstance("X.509")
+            .generateCRLs(new ByteArrayInputStream(bytes))
+            .stream()
+            .map(X509CRL.class::cast)
+            .toList();
     if (lists.isEmpty()) {
       throw new CRLException("it contains no CRL");
     }
-    Set<CertificateId> revoked = new HashSet<>();
-    long nextUpdateMs = Long.MAX_VALUE;
-    for (X509CRL list : lists.stream().map(X509CRL.class::cast).toList()) {
+    for (X509CRL list : lists) {
       X500Principal issuer = list.getIssuerX500Principal();
       var named =
           authorities.stream().filter(it -> it.getSubjectX500Principal().equals(issuer)).toList();
       if (!named.isEmpty() && named.stream().noneMatch(it -> isSignedBy(list, it))) {
         throw new CRLException("it is not signed by the trusted CA " + issuer.getName());
       }
-      if (list.getNextUpdate() != null) {
-        nextUpdateMs = Math.min(nextUpdateMs, list.getNextUpdate().toInstant().toEpochMilli());
-      }
-      for (X509CRLEntry entry :
-          Objects.requireNonNullElse(list.getRevokedCertificates(), Set.<X509CRLEntry>of())) {
-        if (entry.getRevocationReason() != CRLReason.REMOVE_FROM_CRL) {
-          revoked.add(
-              CertificateId.of(
-                  entry.getSerialNumber(),
-                  Objects.requireNonNullElse(entry.getCertificateIssuer(), issuer)));
-        }
-      }
     }
-    return new Content(revoked, nextUpdateMs);
+    return lists;
   }
 
   private static boolean isSignedBy(X509CRL list, X509Certificate authority) {
@@ -98,14 +102,17 @@ public final class CrlFile {
   }
 
   public Set<CertificateId> revoked() {
-    return content.revoked;
+    return content.revoked();
   }
 
   /// Why the file may lack revocations.
   public Optional<String> problem(long nowMs) {
-    long dueMs = content.nextUpdateMs;
+    long dueMs = content.nextUpdateMs();
     if (failure instanceof String reason) {
       return Optional.of("the CRL file " + file + " cannot be read: " + reason);
+    }
+    if (content.gap() instanceof String gap) {
+      return Optional.of("the CRL file " + file + " is incomplete: " + gap);
     }
     return nowMs > dueMs
         ? Optional.of(

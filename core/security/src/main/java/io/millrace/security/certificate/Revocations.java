@@ -14,24 +14,27 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ofCluster revoked by a command
 /// @param ofCrl listed in the node's CRL file
-/// @param revokedCas those of them that are intermediate CAs in a trust store. A peer need not send
-///   such a CA, so the certificates that it has issued count as revoked.
+/// @param trusted the certificates in the node's trust stores
+/// @param revokedCas the intermediate CAs among those that are revoked. A peer need not send such a
+///   CA, so the certificates that it has issued count as revoked.
 public record Revocations(
-    Set<CertificateId> ofCluster, Set<CertificateId> ofCrl, List<X509Certificate> revokedCas)
+    Set<CertificateId> ofCluster,
+    Set<CertificateId> ofCrl,
+    List<X509Certificate> trusted,
+    List<X509Certificate> revokedCas)
     implements Predicate<SSLSession> {
-  public static final Revocations NONE = new Revocations(Set.of(), Set.of(), List.of());
+  public static final Revocations NONE = new Revocations(Set.of(), Set.of(), List.of(), List.of());
 
   /// A root cannot be revoked, and a CA stays valid if it has another trusted certificate.
-  ///
-  /// @param trusted the certificates in the node's trust stores
   public static Revocations of(
       Set<CertificateId> ofCluster, Set<CertificateId> ofCrl, List<X509Certificate> trusted) {
-    var listed = new Revocations(ofCluster, ofCrl, List.of());
+    var listed = new Revocations(ofCluster, ofCrl, trusted, List.of());
     return new Revocations(
         ofCluster,
         ofCrl,
+        trusted,
         trusted.stream()
-            .filter(ca -> listed.contains(CertificateId.of(ca)) && !Certificates.isIssuedBy(ca, ca))
+            .filter(ca -> listed.contains(CertificateId.of(ca)) && !Certificates.isSelfSigned(ca))
             .filter(ca ->
                 trusted.stream()
                     .filter(it -> Certificates.isSameCa(it, ca))

@@ -7,6 +7,7 @@ import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.plan.Consent;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Reviewed;
+import io.millrace.admin.plan.Risk;
 import io.millrace.admin.recovery.BackupItem;
 import java.util.List;
 import java.util.SortedMap;
@@ -60,6 +61,14 @@ public final class CredentialOperations {
   /// @param tokens the ids of the delegation tokens to expire
   public record DisconnectPlan(String user, List<String> tokens, Review review)
       implements Reviewed {}
+
+  public static Risk revokesCa(String serial) {
+    return Risk.of(
+            Risk.Kind.LOSES_ACCESS,
+            "certificate " + serial,
+            "It is a CA, so all certificates that it has issued would be refused for good.")
+        .requiringConsent();
+  }
 
   private CredentialOperations() {}
 }

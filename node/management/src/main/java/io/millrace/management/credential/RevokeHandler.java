@@ -14,6 +14,7 @@ import io.millrace.admin.recovery.BackupItem.Revocation;
 import io.millrace.config.Listener;
 import io.millrace.config.NodeConfig;
 import io.millrace.metadata.identity.CertificateId;
+import io.millrace.security.certificate.Certificates;
 import io.millrace.spi.MetadataRows;
 import io.millrace.spi.management.ChangeHandler;
 import io.millrace.spi.management.OperationContext;
@@ -96,6 +97,15 @@ public record RevokeHandler(
                     Risk.Kind.LOSES_ACCESS,
                     resource,
                     "It is the CA of connected clients. Install their new certificates first."));
+          } else if (local.revocations().get().trusted().stream()
+              .anyMatch(it -> Certificates.isCa(it) && id.equals(CertificateId.of(it)))) {
+            risks.add(CredentialOperations.revokesCa(id.serial()));
+          } else if (certificate.subject().isEmpty() && issuesOnlyCas(id, report)) {
+            risks.add(
+                Risk.of(
+                    Risk.Kind.UNKNOWN,
+                    resource,
+                    "It may be a CA, like all certificates of this issuer that are in use. Name its PEM file instead."));
           }
           if (id.serial().equals(context.caller().certificate())) {
             risks.add(
@@ -161,6 +171,17 @@ public record RevokeHandler(
       }
     }
     return path;
+  }
+
+  /// Whether the issuer is known, but only for intermediate CAs.
+  private static boolean issuesOnlyCas(CertificateId id, ClusterReport<CertificateStatus> report) {
+    return report.brokers().values().stream()
+        .flatMap(node -> node.certificates().stream())
+        .filter(it -> !it.subject().equals(it.issuer()))
+        .filter(it -> id.equals(CertificateId.parse(id.serial(), it.issuer())))
+        .map(InUse::holder)
+        .collect(Collectors.toSet())
+        .equals(Set.of(Holder.CA));
   }
 
   private static Set<String> issuers(ClusterReport<CertificateStatus> report) {

@@ -5,6 +5,7 @@ import io.millrace.admin.credential.CertificateStatus.Finding;
 import io.millrace.admin.credential.CertificateStatus.Holder;
 import io.millrace.admin.credential.CertificateStatus.InUse;
 import io.millrace.security.RenewableTls;
+import io.millrace.security.certificate.CertificatePaths;
 import io.millrace.security.certificate.Certificates;
 import io.millrace.security.certificate.CrlFile;
 import io.millrace.security.certificate.Revocations;
@@ -14,7 +15,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
@@ -37,18 +36,25 @@ public record CertificateChecks(
     Supplier<Revocations> revocations) {
   private static final long NOTICE_MS = Duration.ofDays(30).toMillis();
   private static final int MAX_CLIENTS = 20;
+  private static final int MAX_CHAINS = 200;
 
   private static final Comparator<X509Certificate> BY_EXPIRY =
       Comparator.comparing(X509Certificate::getNotAfter)
           .thenComparing(X509Certificate::getSerialNumber);
 
-  /// The certificates that expire first among the connected clients, and the issuers of all.
+  /// The certificates that expire first among the connected clients, and one chain for each issuer.
   static final class Clients {
+    private record Issuer(X500Principal name, List<X509Certificate> sent) {}
+
     final TreeSet<X509Certificate> first = new TreeSet<>(BY_EXPIRY);
-    final Set<X500Principal> issuers = new HashSet<>();
+    private final Map<Issuer, List<X509Certificate>> chains = new LinkedHashMap<>();
 
     synchronized void add(List<X509Certificate> chain) {
-      chain.stream().limit(2).forEach(it -> issuers.add(it.getIssuerX500Principal()));
+      if (chains.size() < MAX_CHAINS) {
+        var issuer =
+            new Issuer(chain.getFirst().getIssuerX500Principal(), chain.subList(1, chain.size()));
+        chains.putIfAbsent(issuer, chain);
+      }
       if (first.add(chain.getFirst()) && first.size() > MAX_CLIENTS) {
         first.removeLast();
       }
@@ -81,6 +87,16 @@ public record CertificateChecks(
               findings.add(
                   new Finding(
                       betweenNodes.contains(tls), text, "Install this host's own certificate")));
+      // An expired certificate has a finding of its own.
+      Optional.of(tls.path())
+          .filter(path -> !path.isEmpty() && path.stream().allMatch(Certificates::isCurrent))
+          .flatMap(CertificatePaths::problem)
+          .ifPresent(text ->
+              findings.add(
+                  new Finding(
+                      false,
+                      "clients may refuse the node's certificate: " + text,
+                      "Install a certificate of another CA: see docs/operate/maintenance.md#replace-the-ca")));
       revoked
           .refusal(tls.chain())
           .ifPresent(text -> findings.add(new Finding(true, text, "Install a new certificate")));
@@ -126,21 +142,15 @@ public record CertificateChecks(
   private Map<X509Certificate, Holder> inUse(Clients connected) {
     Map<X509Certificate, Holder> all = new LinkedHashMap<>();
     for (RenewableTls tls : listeners) {
-      List<X509Certificate> chain = tls.chain();
-      List<X509Certificate> trusted = tls.trusted();
-      chain.stream().limit(1).forEach(own -> all.put(own, Holder.NODE));
-      for (X509Certificate issued : chain) {
-        Stream.concat(chain.stream(), trusted.stream())
-            .filter(it -> Certificates.isIssuedBy(issued, it))
-            .max(BY_EXPIRY)
-            .ifPresent(issuer -> all.putIfAbsent(issuer, Holder.CA));
-      }
-      for (X500Principal name : connected.issuers) {
-        trusted.stream()
-            .filter(it -> it.getSubjectX500Principal().equals(name))
-            .max(BY_EXPIRY)
-            .ifPresent(issuer -> all.putIfAbsent(issuer, Holder.CA));
-      }
+      List<X509Certificate> own = tls.path();
+      own.stream().limit(1).forEach(it -> all.put(it, Holder.NODE));
+      own.forEach(it -> all.putIfAbsent(it, Holder.CA));
+    }
+    List<X509Certificate> trusted =
+        listeners.stream().flatMap(it -> it.trusted().stream()).distinct().toList();
+    for (List<X509Certificate> sent : connected.chains.values()) {
+      new CertificatePaths(trusted, sent)
+          .of(sent.getFirst()).stream().skip(1).forEach(it -> all.putIfAbsent(it, Holder.CA));
     }
     connected.first.forEach(client -> all.putIfAbsent(client, Holder.CLIENT));
     return all;

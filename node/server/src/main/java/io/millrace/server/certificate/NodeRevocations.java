@@ -10,7 +10,6 @@ import io.millrace.network.request.connection.RequestPath;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.World;
 import io.millrace.security.RenewableTls;
-import io.millrace.security.certificate.Certificates;
 import io.millrace.security.certificate.CrlFile;
 import io.millrace.security.certificate.Revocations;
 import io.millrace.spi.MetadataRows;
@@ -73,7 +72,9 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
   /// Null if none is configured.
   public static @Nullable CrlFile crlFile(Disk disk, NodeConfig config) {
     String location = config.properties().getOrDefault(CrlFile.SETTING, "").strip();
-    return location.isEmpty() ? null : new CrlFile(disk, Path.of(location));
+    return location.isEmpty()
+        ? null
+        : new CrlFile(disk, Path.of(location), Runtime.getRuntime().maxMemory());
   }
 
   @Override
@@ -128,10 +129,13 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
 
   private void publish(Revocations next) {
     if (!next.equals(current)) {
-      LOG.info(
-          "Revoked certificates: {} by the cluster, {} by the CRL file",
-          next.ofCluster().size(),
-          next.ofCrl().size());
+      if (next.ofCluster().size() != current.ofCluster().size()
+          || !next.ofCrl().equals(current.ofCrl())) {
+        LOG.info(
+            "Revoked certificates: {} by the cluster, {} by the CRL file",
+            next.ofCluster().size(),
+            next.ofCrl().size());
+      }
       path.setRevocations(next);
       current = next;
     }
@@ -146,10 +150,9 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
     if (crl != null) {
       crl.reload(cas);
       listed.addAll(crl.revoked());
-      for (X509Certificate own : listeners.stream().flatMap(it -> it.chain().stream()).toList()) {
-        Stream.concat(Stream.of(own), cas.stream().filter(it -> Certificates.isIssuedBy(own, it)))
-            .forEach(it -> listed.remove(CertificateId.of(it)));
-      }
+      listeners.stream()
+          .flatMap(it -> Stream.concat(it.chain().stream(), it.withIssuers().stream()))
+          .forEach(it -> listed.remove(CertificateId.of(it)));
     }
     synchronized (this) {
       trusted = cas;

@@ -17,7 +17,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.KafkaException;
@@ -237,7 +236,8 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
   }
 
   private int authenticate() {
-    if (closeIfRevoked()) {
+    if (closeIfRevoked()
+        || closeIf(listener.authentication().expiry(transport.tls()).orElse(null))) {
       return CONTINUE;
     }
     try {
@@ -458,9 +458,14 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
   }
 
   boolean closeIfRevoked() {
-    Optional<String> refusal = context.node().revocations().refusal(transport.tls());
-    refusal.ifPresent(this::closeUnauthenticated);
-    return refusal.isPresent();
+    return closeIf(context.node().revocations().refusal(transport.tls()).orElse(null));
+  }
+
+  private boolean closeIf(@Nullable String refusal) {
+    if (refusal != null) {
+      closeUnauthenticated(refusal);
+    }
+    return refusal != null;
   }
 
   /// The client's credentials are no longer valid, so no further request is handled. A pending
