@@ -37,8 +37,7 @@ public final class RenewableTls implements Supplier<TlsSettings> {
   private volatile @Nullable TlsStores onTrial;
 
   /// One instance, because the network keeps a context for each.
-  private final Supplier<TlsSettings> trialSettings =
-      () -> onTrial instanceof TlsStores next ? next.settings() : get();
+  private final Supplier<TlsSettings> trialSettings = this::trialOrCurrent;
 
   /// Why the last try changed nothing, so that the log tells of it once.
   private volatile @Nullable String refusal;
@@ -216,6 +215,10 @@ public final class RenewableTls implements Supplier<TlsSettings> {
   /// The new files that [#renew] has refused only because other nodes might; null without such.
   public @Nullable Supplier<TlsSettings> onTrial() {
     return onTrial == null ? null : trialSettings;
+  }
+
+  private TlsSettings trialOrCurrent() {
+    return onTrial instanceof TlsStores next ? next.settings() : get();
   }
 
   /// Whether both listeners have the same certificates [#onTrial].

@@ -87,6 +87,7 @@ final class BoundListeners {
               listener.name(),
               listener.protocol(),
               listener.role(),
+              new ListenerTls(config, listener.name()).audience(),
               security.bind(listener).observedBy(signIns),
               security.sasl(listener.name(), world),
               config.sockets().requestMaxBytes(),

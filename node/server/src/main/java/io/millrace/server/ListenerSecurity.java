@@ -4,6 +4,7 @@ import io.millrace.admin.credential.CertificateStatus.Finding;
 import io.millrace.config.KafkaValues;
 import io.millrace.config.Listener;
 import io.millrace.config.NodeConfig;
+import io.millrace.metadata.identity.CertificateId;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.peer.ClusterPeers;
@@ -62,6 +63,7 @@ public final class ListenerSecurity {
 
   private final NodeConfig config;
   private final Supplier<Revocations> revocations;
+  private final Supplier<Revocations> clientRevocations;
   private final Map<ListenerName, SecurityProtocol> protocols;
   private final Map<ListenerName, RenewableTls> known = new LinkedHashMap<>();
   private final CredentialProvider users =
@@ -73,7 +75,11 @@ public final class ListenerSecurity {
   private final List<SaslMechanisms> signIns = new ArrayList<>();
   private final List<LoginCredentials> logins = new ArrayList<>();
 
-  ListenerSecurity(NodeConfig config, Supplier<Revocations> revocations) {
+  ListenerSecurity(
+      NodeConfig config,
+      Supplier<Revocations> revocations,
+      Supplier<Revocations> clientRevocations) {
+    this.clientRevocations = clientRevocations;
     this.revocations = revocations;
     this.config = config;
     this.protocols = config.values().effectiveListenerSecurityProtocolMap();
@@ -86,7 +92,8 @@ public final class ListenerSecurity {
   /// @throws NodeStartException as a start would
   public static List<Finding> check(NodeConfig config, Disk disk, long nowMs)
       throws NodeStartException {
-    ListenerSecurity security = new ListenerSecurity(config, () -> Revocations.NONE);
+    ListenerSecurity security =
+        new ListenerSecurity(config, () -> Revocations.NONE, () -> Revocations.NONE);
     try {
       security.tls(config.listeners().controllerNames().getFirst());
       security.tls(config.listeners().interBroker());
@@ -99,7 +106,7 @@ public final class ListenerSecurity {
       if (crl != null) {
         crl.reload(security.listeners().stream().flatMap(it -> it.trusted().stream()).toList());
       }
-      return security.checks(Node.hostName(config), crl).findings(nowMs);
+      return security.checks(Node.hostName(config), crl, Set::of).findings(nowMs);
     } catch (KafkaException | IllegalArgumentException | SecurityException e) {
       throw new NodeStartException(RenewableTls.reason(e), e);
     } finally {
@@ -127,7 +134,7 @@ public final class ListenerSecurity {
     if (read == null) {
       try {
         ListenerTls configured = new ListenerTls(config, listener);
-        read = configured.read(revocations);
+        read = configured.read(configured.connectsNodes() ? revocations : clientRevocations);
         configured.verify(read);
       } catch (KafkaException | IllegalArgumentException e) {
         throw new NodeStartException(
@@ -168,7 +175,8 @@ public final class ListenerSecurity {
   }
 
   /// Tells each listener its advertised host, and returns the checks of their certificates.
-  CertificateChecks checks(String hostName, @Nullable CrlFile crl) {
+  CertificateChecks checks(
+      String hostName, @Nullable CrlFile crl, Supplier<Set<CertificateId>> copied) {
     List<Endpoint> advertised =
         new ArrayList<>(config.listeners().advertisedBroker(Map.of(), hostName));
     advertised.addAll(config.listeners().advertisedController(Map.of(), hostName));
@@ -180,7 +188,7 @@ public final class ListenerSecurity {
         betweenNodes.add(tls);
       }
     });
-    return new CertificateChecks(known.values(), betweenNodes, crl, revocations);
+    return new CertificateChecks(known.values(), betweenNodes, crl, revocations, copied);
   }
 
   boolean hasTls() {

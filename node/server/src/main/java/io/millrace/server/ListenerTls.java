@@ -1,10 +1,13 @@
 package io.millrace.server;
 
 import io.millrace.config.KafkaValues;
+import io.millrace.config.Listener;
 import io.millrace.config.NodeConfig;
+import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.security.ApplicationCas;
 import io.millrace.security.RenewableTls;
 import io.millrace.security.TlsProperties;
+import io.millrace.security.certificate.Audience;
 import io.millrace.security.certificate.Revocations;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -95,6 +98,19 @@ public record ListenerTls(NodeConfig config, ListenerName listener) {
   boolean connectsNodes() {
     return listener.equals(config.listeners().interBroker())
         || config.listeners().controllerNames().contains(listener);
+  }
+
+  /// Clients share the inter-broker listener if no other takes their certificates as identities.
+  Audience audience() {
+    if (!connectsNodes()) {
+      return Audience.CLIENTS;
+    }
+    List<ListenerName> withCertificates =
+        config.listeners().withRole(ListenerRole.BROKER).stream()
+            .filter(it -> it.protocol() == SecurityProtocol.SSL)
+            .map(Listener::name)
+            .toList();
+    return withCertificates.equals(List.of(listener)) ? Audience.BOTH : Audience.NODES;
   }
 
   /// The listener's settings in `values`, which may include dynamic changes.

@@ -162,7 +162,7 @@ public final class NodeAssembly {
   public void open(Runnable onReady) throws NodeStartException {
     try {
       var revocations = new NodeRevocations(world, config, path);
-      ListenerSecurity security = new ListenerSecurity(config, revocations);
+      ListenerSecurity security = new ListenerSecurity(config, revocations, revocations::ofClients);
       this.security = security;
       ClusterPeers peers = security.peers(world);
       NodeAudit observed = NodeAudit.of(world, config, peers.brokers(), this::seen);
@@ -191,7 +191,10 @@ public final class NodeAssembly {
       var jumps = new RecentJump(world.disk(), world.workers(), identity.metadataDirectory());
       world.clock().recordJumps(jumps, quorumNode.raft().lastTimestamp());
       var watch =
-          new CertificateWatch(security.checks(hostName, revocations.crl()), path, world.clock());
+          new CertificateWatch(
+              security.checks(hostName, revocations.crl(), revocations::copied),
+              path,
+              world.clock());
       metrics.add(watch);
       if (security.hasTls()) {
         revocations.open(

@@ -226,7 +226,7 @@ final class CertRevoke extends AdminCommand {
     }
     console.note(
         execute
-            ? "Users and ACLs that it has created remain: search the audit log for its serial number. A linked cluster needs its own revocation."
+            ? "Users and ACLs that it has created remain: search the audit log for its serial number. A mirror gets the revocation if its link copies ACLs; repeat it in other clusters."
             : "Nothing was changed. Add --execute to apply it.");
   }
 }

@@ -123,7 +123,8 @@ final class TlsNodes implements AutoCloseable {
   }
 
   void start(int id) throws Exception {
-    var format = new FormatOptions(new Uuid(17, 1).toString(), null, false, Map.of(), null);
+    var format =
+        new FormatOptions(new Uuid(17, ports.getFirst()).toString(), null, false, Map.of(), null);
     Node node = Node.start(NodeConfig.parse(settings.get(id)), format);
     nodes.put(id, node);
     assertThat(assertTimeoutPreemptively(TIMEOUT, () -> node.awaitReady())).isTrue();

@@ -21,6 +21,12 @@ public record CertificateId(String serial, String issuer) {
       MetadataTable.of(
           TableRegistry.REVOKED_CERTIFICATES, Codec.of(CertificateId::decode), Codec.STRING);
 
+  /// The same for those that links have copied from other clusters. They apply only to clients, so
+  /// that no other cluster can cut off a node, and they outlast their link.
+  public static final MetadataTable<CertificateId, String> COPIED =
+      MetadataTable.of(
+          TableRegistry.COPIED_REVOCATIONS, Codec.of(CertificateId::decode), Codec.STRING);
+
   public static CertificateId of(X509Certificate certificate) {
     return of(certificate.getSerialNumber(), certificate.getIssuerX500Principal());
   }

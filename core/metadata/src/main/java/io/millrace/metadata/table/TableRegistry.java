@@ -28,6 +28,7 @@ public enum TableRegistry {
   /// Empty while no replica needs a repair.
   REPAIR("0.7", BY_OWNER, "admin.report.RepairStatus"),
   REVOKED_CERTIFICATES("0.8", NEVER, "metadata.identity.CertificateId"),
+  COPIED_REVOCATIONS("0.9", NEVER, "metadata.identity.CertificateId"),
 
   /// The next write removes the rows of topics that can no longer be restored.
   COMMITS_IN_DELETED_TOPICS("0.5", BY_OWNER, "trash.feature.InterruptedTransactions"),

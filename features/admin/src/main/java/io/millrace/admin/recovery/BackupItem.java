@@ -2,10 +2,13 @@ package io.millrace.admin.recovery;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.metadata.identity.CertificateId;
+import io.millrace.metadata.table.MetadataTable;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -153,15 +156,35 @@ public sealed interface BackupItem {
   /// A revoked certificate.
   ///
   /// @param subject empty if it is unknown
-  record Revocation(String serial, String issuer, String subject) implements BackupItem {
+  /// @param copied true if a link has copied it from another cluster
+  record Revocation(
+      String serial,
+      String issuer,
+      String subject,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean copied)
+      implements BackupItem {
     public Revocation {
       requirePresent(serial, issuer, subject);
     }
 
     public static List<Revocation> all(MetadataImage image) {
-      return CertificateId.REVOKED.rows(image).entrySet().stream()
-          .map(row -> new Revocation(row.getKey().serial(), row.getKey().issuer(), row.getValue()))
+      Stream<Revocation> copies =
+          CertificateId.COPIED.rows(image).entrySet().stream()
+              .filter(row -> !CertificateId.REVOKED.contains(image, row.getKey()))
+              .map(row ->
+                  new Revocation(
+                      row.getKey().serial(), row.getKey().issuer(), row.getValue(), true));
+      return Stream.concat(
+              CertificateId.REVOKED.rows(image).entrySet().stream()
+                  .map(row ->
+                      new Revocation(
+                          row.getKey().serial(), row.getKey().issuer(), row.getValue(), null)),
+              copies)
           .toList();
+    }
+
+    public MetadataTable<CertificateId, String> table() {
+      return Boolean.TRUE.equals(copied) ? CertificateId.COPIED : CertificateId.REVOKED;
     }
 
     public CertificateId id() {

@@ -132,7 +132,12 @@ public record AclSync(LinkHost host, Link link) {
     return source().thenCompose(_ -> local());
   }
 
+  /// A failure to copy the source's revoked certificates does not delay the ACLs.
   public CompletableFuture<?> run() {
+    return CompletableFuture.allOf(new RevocationSync(host, link).run(), copy());
+  }
+
+  private CompletableFuture<?> copy() {
     Set<String> topics = link.topics(host.image()).keySet();
     return source()
         .thenCompose(source ->

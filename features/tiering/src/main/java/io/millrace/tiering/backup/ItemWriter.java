@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.recovery.BackupContents;
 import io.millrace.admin.recovery.BackupItem;
-import io.millrace.metadata.identity.CertificateId;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,8 +34,7 @@ import org.apache.kafka.controller.RestoredUsers;
 record ItemWriter(BackupHost host) {
   CompletableFuture<?> write(BackupContents items) {
     var offsets = new OffsetWriter(host);
-    var revocations =
-        items.revocations().stream().map(it -> CertificateId.REVOKED.put(it.id(), it.subject()));
+    var revocations = items.revocations().stream().map(it -> it.table().put(it.id(), it.subject()));
     return host.rows()
         .write(revocations.toList())
         .thenCompose(_ -> all(items.users(), this::createUser))

@@ -10,7 +10,6 @@ import io.millrace.admin.recovery.RecoveryOperations.RestorePlan;
 import io.millrace.admin.recovery.RecoveryOperations.RestoreRequest;
 import io.millrace.admin.text.Secrets;
 import io.millrace.metadata.controller.TopicOrigin;
-import io.millrace.metadata.identity.CertificateId;
 import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.metadata.identity.TopicDeletion;
 import java.util.ArrayList;
@@ -115,7 +114,7 @@ final class RestorePlanner {
                     secrets.credential(user).orElse(null)));
       }
       case BackupItem.Revocation revocation ->
-          CertificateId.REVOKED.contains(image, revocation.id()) ? State.EQUAL : State.MISSING;
+          revocation.table().contains(image, revocation.id()) ? State.EQUAL : State.MISSING;
       case BackupItem.Acl acl -> acls.contains(acl) ? State.EQUAL : State.MISSING;
       case BackupItem.Quota quota -> {
         Map<String, @Nullable String> entity = new HashMap<>();

@@ -77,7 +77,8 @@ public record RevokeHandler(
   public CompletionStage<RevokePlan> plan(OperationContext context, RevokeRequest request) {
     CertificateId id = CertificateId.parse(request.serial(), request.issuer());
     var certificate =
-        new Revocation(id.serial(), id.issuer(), Objects.requireNonNullElse(request.subject(), ""));
+        new Revocation(
+            id.serial(), id.issuer(), Objects.requireNonNullElse(request.subject(), ""), null);
     return statuses()
         .thenApply(report -> {
           List<Integer> usedBy = nodesWith(id, report, RevokeHandler::ownPath);

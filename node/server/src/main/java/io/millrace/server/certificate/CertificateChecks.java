@@ -4,6 +4,7 @@ import io.millrace.admin.credential.CertificateStatus;
 import io.millrace.admin.credential.CertificateStatus.Finding;
 import io.millrace.admin.credential.CertificateStatus.Holder;
 import io.millrace.admin.credential.CertificateStatus.InUse;
+import io.millrace.metadata.identity.CertificateId;
 import io.millrace.security.RenewableTls;
 import io.millrace.security.certificate.CertificatePaths;
 import io.millrace.security.certificate.Certificates;
@@ -29,11 +30,13 @@ import org.jspecify.annotations.Nullable;
 /// Finds the certificates that a node depends on, and their problems. Thread-safe.
 ///
 /// @param betweenNodes the listeners to which other nodes connect
+/// @param copied the revocations that links have copied
 public record CertificateChecks(
     Collection<RenewableTls> listeners,
     Collection<RenewableTls> betweenNodes,
     @Nullable CrlFile crl,
-    Supplier<Revocations> revocations) {
+    Supplier<Revocations> revocations,
+    Supplier<Set<CertificateId>> copied) {
   private static final long NOTICE_MS = Duration.ofDays(30).toMillis();
   private static final int MAX_CLIENTS = 20;
   private static final int MAX_CHAINS = 200;
@@ -100,6 +103,15 @@ public record CertificateChecks(
       revoked
           .refusal(tls.chain())
           .ifPresent(text -> findings.add(new Finding(true, text, "Install a new certificate")));
+      tls.path().stream()
+          .filter(it -> copied.get().contains(CertificateId.of(it)))
+          .forEach(it ->
+              findings.add(
+                  new Finding(
+                      false,
+                      Certificates.describe(it)
+                          + " is revoked in a linked cluster, but still accepted here",
+                      "Replace it, because this node depends on it")));
       // Such as a root, or a CA below a revoked one.
       revoked
           .refusal(tls.trusted().stream().filter(it -> !revoked.revokedCas().contains(it)).toList())

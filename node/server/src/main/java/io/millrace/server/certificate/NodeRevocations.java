@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -50,6 +51,8 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
   private final Object fileLock = new Object();
   private volatile Revocations current = Revocations.NONE;
 
+  private volatile Revocations ofClients = Revocations.NONE;
+
   /// Replaced on each change. It only grows.
   private volatile Map<CertificateId, String> rows = Map.of();
 
@@ -58,6 +61,12 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
 
   /// The certificates in the trust stores. Guarded by this.
   private List<X509Certificate> trusted = List.of();
+
+  /// The revocations that links have copied. Guarded by this.
+  private Set<CertificateId> copied = Set.of();
+
+  /// This node's certificates and their issuers. Guarded by this.
+  private Set<CertificateId> own = Set.of();
 
   /// Guarded by `fileLock`.
   private int rowsInFile;
@@ -80,6 +89,16 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
   @Override
   public Revocations get() {
     return current;
+  }
+
+  /// Also those that links have copied, except for this node's own certificates and their issuers:
+  /// a source that revokes a shared CA must not lock this cluster's clients and operator out.
+  public Revocations ofClients() {
+    return ofClients;
+  }
+
+  public synchronized Set<CertificateId> copied() {
+    return copied;
   }
 
   public @Nullable CrlFile crl() {
@@ -112,6 +131,9 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
   public void onImage(MetadataDelta delta, MetadataImage next, LoaderManifest manifest) {
     boolean first = image == null;
     image = next;
+    if (TableRegistry.COPIED_REVOCATIONS.isChanged(delta)) {
+      setCopied(Set.copyOf(CertificateId.COPIED.keys(next)));
+    }
     if (TableRegistry.REVOKED_CERTIFICATES.isChanged(delta)) {
       add(CertificateId.REVOKED.rows(next));
     } else if (!first || rows.isEmpty()) {
@@ -127,8 +149,17 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
     publish(Revocations.of(all.keySet(), current.ofCrl(), trusted));
   }
 
+  private synchronized void setCopied(Set<CertificateId> revoked) {
+    copied = revoked;
+    publish(current);
+  }
+
   private void publish(Revocations next) {
-    if (!next.equals(current)) {
+    Set<CertificateId> withCopies = new HashSet<>(copied);
+    withCopies.removeAll(own);
+    withCopies.addAll(next.ofCluster());
+    Revocations clients = Revocations.of(withCopies, next.ofCrl(), trusted);
+    if (!next.equals(current) || !clients.equals(ofClients)) {
       if (next.ofCluster().size() != current.ofCluster().size()
           || !next.ofCrl().equals(current.ofCrl())) {
         LOG.info(
@@ -136,7 +167,8 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
             next.ofCluster().size(),
             next.ofCrl().size());
       }
-      path.setRevocations(next);
+      path.setRevocations(next, clients);
+      ofClients = clients;
       current = next;
     }
   }
@@ -146,16 +178,20 @@ public final class NodeRevocations implements ImageListener, Supplier<Revocation
   /// whose nodes share them. Blocks.
   public void reload(Collection<RenewableTls> listeners) {
     List<X509Certificate> cas = listeners.stream().flatMap(it -> it.trusted().stream()).toList();
+    Set<CertificateId> ofNode =
+        listeners.stream()
+            .flatMap(it -> Stream.concat(it.chain().stream(), it.withIssuers().stream()))
+            .map(CertificateId::of)
+            .collect(Collectors.toSet());
     Set<CertificateId> listed = new HashSet<>();
     if (crl != null) {
       crl.reload(cas);
       listed.addAll(crl.revoked());
-      listeners.stream()
-          .flatMap(it -> Stream.concat(it.chain().stream(), it.withIssuers().stream()))
-          .forEach(it -> listed.remove(CertificateId.of(it)));
+      listed.removeAll(ofNode);
     }
     synchronized (this) {
       trusted = cas;
+      own = ofNode;
       publish(Revocations.of(current.ofCluster(), listed, cas));
     }
   }

@@ -14,6 +14,7 @@ import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.runtime.ConnectionHandler;
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.security.Authentication;
+import io.millrace.security.certificate.Audience;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
 import java.lang.management.ManagementFactory;
@@ -53,6 +54,7 @@ class DecodersFuzzTest {
           new ListenerName("PLAINTEXT"),
           SecurityProtocol.PLAINTEXT,
           ListenerRole.BROKER,
+          Audience.CLIENTS,
           Authentication.NONE,
           null,
           1 << 21,

@@ -36,13 +36,23 @@ final class Credentials {
     runbook.with("billing", Applications.USER).with("SERIAL", leaked).runOffline("cert create");
     redeploy(site);
     runbook.runOffline("cert list");
-    withdraw(
-        site, site.primary.withCertificate(leaked), () -> runbook.runRepeatable("cert revoke"));
-    if (site.sharedName != null) {
+    Runnable revocation =
+        () ->
+            withdraw(
+                site,
+                site.primary.withCertificate(leaked),
+                () -> runbook.runRepeatable("cert revoke"));
+    if (site.sharedName == null) {
+      revocation.run();
+    } else {
+      // The link may copy the revocation at once, so the mirror's connection must be open before.
       withdraw(
           site,
           site.mirror.withCertificate(leaked),
-          () -> site.mirror.run("cert revoke %s --execute", leaked));
+          () -> {
+            revocation.run();
+            site.mirror.run("cert revoke %s --execute", leaked);
+          });
     }
   }
 

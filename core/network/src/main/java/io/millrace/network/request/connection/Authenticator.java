@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,25 @@ final class Authenticator {
     if (listener.sasl() instanceof SaslListener mechanisms) {
       sasl = new SaslSession(mechanisms, listener.authentication(), identity, transport.tls());
     }
+  }
+
+  /// A sentence if the client's certificate is revoked.
+  @Nullable String revocation() {
+    NodeContext node = context.node();
+    String ofClient = node.clientRevocations().refusal(transport.tls()).orElse(null);
+    return ofClient != null && isClient()
+        ? ofClient
+        : node.revocations().refusal(transport.tls()).orElse(null);
+  }
+
+  private boolean isClient() {
+    return switch (listener.audience()) {
+      case CLIENTS -> true;
+      case NODES -> false;
+      case BOTH ->
+          identity != null
+              && !context.node().mayActAsNode(identity.caller(ApiKeys.FETCH, null, null));
+    };
   }
 
   boolean hasCertificate() {

@@ -3,6 +3,7 @@ package io.millrace.network.request.connection;
 import io.millrace.network.request.Request;
 import io.millrace.security.Authentication;
 import io.millrace.security.SaslListener;
+import io.millrace.security.certificate.Audience;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ public record ListenerSettings(
     ListenerName name,
     SecurityProtocol protocol,
     Request.ListenerRole role,
+    Audience audience,
     Authentication authentication,
     @Nullable SaslListener sasl,
     int maxRequestBytes,

@@ -55,6 +55,7 @@ final class NodeContext {
   private volatile @Nullable RebootstrapRule rebootstrap;
   private volatile Authorization authorization = Authorization.ALLOW_ALL;
   private volatile Revocations revocations = Revocations.NONE;
+  private volatile Revocations clientRevocations = Revocations.NONE;
   private volatile boolean serving;
   private volatile boolean servingControllers;
 
@@ -102,8 +103,13 @@ final class NodeContext {
     authorization = started;
   }
 
-  void setRevocations(Revocations current) {
+  void setRevocations(Revocations current, Revocations ofClients) {
     revocations = current;
+    clientRevocations = ofClients;
+  }
+
+  Revocations clientRevocations() {
+    return clientRevocations;
   }
 
   Revocations revocations() {

@@ -132,8 +132,10 @@ public final class RequestPath implements NodeContext.Loops {
   }
 
   /// Refuses these certificates, and closes their connections. Any thread.
-  public void setRevocations(Revocations revocations) {
-    node.setRevocations(revocations);
+  ///
+  /// @param ofClients also has those that links have copied
+  public void setRevocations(Revocations revocations, Revocations ofClients) {
+    node.setRevocations(revocations, ofClients);
     forEachConnection(WireConnection::closeIfRevoked);
   }
 

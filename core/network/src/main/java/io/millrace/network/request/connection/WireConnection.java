@@ -242,7 +242,10 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
     }
     try {
       authenticator.begin();
-      transitionTo(State.RECEIVING);
+      // Whether a copied revocation applies can depend on the principal.
+      if (!closeIfRevoked()) {
+        transitionTo(State.RECEIVING);
+      }
     } catch (KafkaException e) {
       context.counts().onFailedAuthentication(listener.name().value());
       context.warn(LOG, "closing {}: {}", id, e.getMessage());
@@ -458,7 +461,7 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
   }
 
   boolean closeIfRevoked() {
-    return closeIf(context.node().revocations().refusal(transport.tls()).orElse(null));
+    return closeIf(authenticator.revocation());
   }
 
   private boolean closeIf(@Nullable String refusal) {

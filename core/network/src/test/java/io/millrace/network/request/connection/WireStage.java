@@ -12,6 +12,7 @@ import io.millrace.runtime.Network;
 import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.security.Authentication;
 import io.millrace.security.SaslListener;
+import io.millrace.security.certificate.Audience;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
 import java.io.ByteArrayOutputStream;
@@ -102,6 +103,7 @@ final class WireStage {
             name,
             sasl == null ? SecurityProtocol.PLAINTEXT : SecurityProtocol.SASL_PLAINTEXT,
             ListenerRole.BROKER,
+            Audience.CLIENTS,
             Authentication.NONE,
             sasl,
             MAX_REQUEST_BYTES,
