@@ -46,6 +46,10 @@ public abstract class AdminCommand implements Callable<Integer> {
     Deadline.current().track(() -> progress, () -> true);
     try (var _ = Progress.show(console, () -> progress);
         Admin admin = DeadlineAdmin.create(clientConfig)) {
+      if (client.hasPlan()) {
+        String cluster = client.describe(admin);
+        console.note((console.terminal() ? "\r\033[K" : "") + cluster);
+      }
       return run(admin);
     } catch (KafkaException e) {
       throw Failures.of(client.bootstrap(), e);

@@ -16,11 +16,14 @@ import io.millrace.toolkit.input.NodeProperties;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,6 +33,7 @@ import picocli.CommandLine.Spec;
 
 /// How a command reaches the cluster; the same options everywhere.
 public final class ClientOptions {
+  private static final Profile NO_PROFILE = new Profile("", "", Map.of());
   private static final int DEFAULT_TIMEOUT_SECONDS = 15;
   private static final int MAX_TIMEOUT_SECONDS = 2_000_000;
   private static final List<String> CLIENT_TIMEOUTS =
@@ -39,9 +43,9 @@ public final class ClientOptions {
       names = {"-b", "--bootstrap-server"},
       paramLabel = "HOST:PORT,...",
       description =
-          "Bootstrap servers (default: $MILLRACE_BOOTSTRAP, else the default profile, else"
-              + " 127.0.0.1:9092).")
-  String bootstrap = "";
+          "Bootstrap servers (default: those of --profile, -X or --command-config, else"
+              + " $MILLRACE_BOOTSTRAP, else the default profile, else 127.0.0.1:9092).")
+  String givenServers = "";
 
   @Option(
       names = "--profile",
@@ -73,8 +77,14 @@ public final class ClientOptions {
   @Spec(Spec.Target.MIXEE)
   @Nullable CommandSpec command;
 
-  private Profile profiled = new Profile("", "", Map.of());
+  private Profile profiled = NO_PROFILE;
   private @Nullable Path nodeFile;
+  private @Nullable NamedServers chosen;
+  private @Nullable Map<String, String> givenProperties;
+
+  /// Further servers that the user has named, until they are compared with the chosen ones.
+  private final List<NamedServers> others = new ArrayList<>();
+
   private volatile UnaryOperator<CommandFailure> explanation = UnaryOperator.identity();
 
   /// For a command that connects to several clusters.
@@ -100,7 +110,7 @@ public final class ClientOptions {
       throw CommandFailure.usage(
           "--timeout " + timeoutSeconds, "allowed: 1 to " + MAX_TIMEOUT_SECONDS + " seconds");
     }
-    resolve();
+    String bootstrap = bootstrap();
     Map<String, Object> config = new HashMap<>();
     config.put("client.id", "millrace-cli");
     config.put("request.timeout.ms", timeoutSeconds() * 1_000);
@@ -112,6 +122,7 @@ public final class ClientOptions {
         config.putAll(NodeProperties.read(found));
       }
     }
+    Map<String, String> stored = new HashMap<>();
     if (!profiled.commandConfig().isEmpty()) {
       Path named = Path.of(profiled.commandConfig());
       if (named.endsWith("admin.properties") && Files.notExists(named)) {
@@ -119,14 +130,12 @@ public final class ClientOptions {
             "the profile's file " + named + " does not exist",
             "if its directory has moved, run: millrace cluster init --dir NEW_DIRECTORY");
       }
-      config.putAll(NodeProperties.read(named));
+      stored.putAll(NodeProperties.read(named));
     }
-    config.putAll(SettingUnits.convert(profiled.properties()));
-    if (file != null) {
-      config.putAll(NodeProperties.read(file));
-    }
-    config.putAll(SettingUnits.convert(properties));
-    config.put("bootstrap.servers", bootstrap);
+    stored.putAll(SettingUnits.convert(profiled.properties()));
+    config.putAll(stored);
+    config.putAll(givenProperties());
+    config.put(NamedServers.PROPERTY, bootstrap);
     config.put(
         "client.id",
         ClientConsent.accepting(String.valueOf(config.get("client.id")), acceptedRisks()));
@@ -138,6 +147,11 @@ public final class ClientOptions {
       // A command without a deadline never counts as stalled, so its TLS is checked now.
       servers.requireListener(
           PortProbe.usesTls(config) && Deadline.current().remaining().isEmpty());
+      Stream.concat(
+              others.stream(),
+              Stream.ofNullable(NamedServers.in(stored, "the profile's properties", true)))
+          .forEach(other -> resolve().requireSameCluster(other, complete));
+      others.clear();
       var quorum = new QuorumWatch(complete, limit);
       Deadline.current()
           .whileStalled(() -> {
@@ -182,13 +196,13 @@ public final class ClientOptions {
   private CommandFailure timedOut(Duration limit) {
     return new CommandFailure(
         ExitCode.UNREACHABLE,
-        "timed out after " + limit.toSeconds() + " s waiting for " + bootstrap,
+        "timed out after " + limit.toSeconds() + " s waiting for " + bootstrap(),
         "check the cluster with millrace health, or raise --timeout");
   }
 
-  /// Whether the user gave `-b` or `--profile`. Call it before any other method.
+  /// Whether an option names a cluster.
   public boolean namesCluster() {
-    return profile != null || !bootstrap.isEmpty();
+    return profile != null || !givenServers.isEmpty() || inProperties() != null;
   }
 
   /// Whether the user gave `--timeout`.
@@ -207,8 +221,18 @@ public final class ClientOptions {
 
   /// The servers that are asked first.
   public String bootstrap() {
-    resolve();
-    return bootstrap;
+    return resolve().servers();
+  }
+
+  /// Whether the command shows or applies a plan. All of those have `--execute`.
+  boolean hasPlan() {
+    return command != null && command.findOption("--execute") != null;
+  }
+
+  /// One line that tells which cluster is meant, and why.
+  String describe(Admin admin) {
+    var cluster = NamedServers.Cluster.of(admin);
+    return "cluster " + (cluster == null ? "" : cluster.id() + " ") + "at " + resolve();
   }
 
   /// How long to wait for an answer.
@@ -216,38 +240,69 @@ public final class ClientOptions {
     return Objects.requireNonNullElse(timeoutSeconds, DEFAULT_TIMEOUT_SECONDS);
   }
 
-  /// [#connect] to these servers instead of those that the options name.
-  public Map<String, Object> connect(String servers) {
-    bootstrap = servers;
+  /// [#connect] to these servers. Options that name others must mean the same cluster. Call it
+  /// before any other method.
+  ///
+  /// @param source where the user has named them
+  public Map<String, Object> connect(String servers, String source) {
+    others.addFirst(new NamedServers(servers, source, false));
     return connect();
   }
 
-  /// Finds out which cluster is meant, where the options do not say it: what is nearer to the user
-  /// wins.
-  private void resolve() {
-    if (profile != null) {
-      profiled = Profiles.ofUser().named(profile);
-      bootstrap = bootstrap.isEmpty() ? profiled.bootstrap() : bootstrap;
+  /// Read once, because the file may be a pipe.
+  private Map<String, String> givenProperties() {
+    if (givenProperties == null) {
+      Map<String, String> all = new HashMap<>(file == null ? Map.of() : NodeProperties.read(file));
+      all.putAll(SettingUnits.convert(properties));
+      givenProperties = all;
     }
-    if (bootstrap.isEmpty()) {
-      bootstrap = Objects.requireNonNullElse(System.getenv("MILLRACE_BOOTSTRAP"), "");
-    }
-    if (bootstrap.isEmpty()) {
-      Profiles profiles = Profiles.ofUser();
-      if (!profiles.current().isEmpty()) {
-        profiled = profiles.named(profiles.current());
-        bootstrap = profiled.bootstrap();
+    return givenProperties;
+  }
+
+  private @Nullable NamedServers inProperties() {
+    String source = properties.containsKey(NamedServers.PROPERTY) ? "-X" : String.valueOf(file);
+    return NamedServers.in(givenProperties(), source, false);
+  }
+
+  /// Whatever the command line names wins over the defaults.
+  private NamedServers resolve() {
+    if (chosen == null) {
+      if (!givenServers.isEmpty()) {
+        others.add(new NamedServers(givenServers, "-b", false));
       }
+      if (profile != null) {
+        profiled = Profiles.ofUser().named(profile);
+        others.add(new NamedServers(profiled.bootstrap(), "profile " + profile, true));
+      }
+      boolean alreadyNamed = !others.isEmpty();
+      if (inProperties() instanceof NamedServers named) {
+        others.add(named);
+        // The default profile's credentials go only to its own cluster.
+        if (!alreadyNamed && !byDefault().overlaps(named)) {
+          profiled = NO_PROFILE;
+        }
+      }
+      chosen = others.isEmpty() ? byDefault() : others.removeFirst();
     }
-    if (bootstrap.isEmpty()
-        && nodeFile != null
+    return chosen;
+  }
+
+  /// Also selects the profile that belongs to them.
+  private NamedServers byDefault() {
+    if (System.getenv("MILLRACE_BOOTSTRAP") instanceof String servers && !servers.isEmpty()) {
+      return new NamedServers(servers, "$MILLRACE_BOOTSTRAP", false);
+    }
+    Profiles profiles = Profiles.ofUser();
+    if (!profiles.current().isEmpty()) {
+      profiled = profiles.named(profiles.current());
+      return new NamedServers(profiled.bootstrap(), "default profile " + profiles.current(), true);
+    }
+    if (nodeFile != null
         && nothingSaysHow()
         && NodeProfile.of(NodeProperties.read(nodeFile)) instanceof Profile node) {
       profiled = node;
-      bootstrap = node.bootstrap();
+      return new NamedServers(node.bootstrap(), nodeFile.toString(), true);
     }
-    if (bootstrap.isEmpty()) {
-      bootstrap = "127.0.0.1:9092";
-    }
+    return new NamedServers("127.0.0.1:9092", "default", false);
   }
 }

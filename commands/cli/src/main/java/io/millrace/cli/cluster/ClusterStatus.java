@@ -108,7 +108,7 @@ final class ClusterStatus implements Callable<Integer> {
   /// The processes are told even where their cluster does not answer.
   private @Nullable ClusterHealth tryHealth(List<String> answering) {
     try {
-      return ClusterHealth.ask(client.connect(String.join(",", answering)));
+      return ClusterHealth.ask(client.connect(String.join(",", answering), "--dir"));
     } catch (CommandFailure failure) {
       console.err().println("the cluster does not respond: " + failure.message());
       return null;

@@ -122,7 +122,8 @@ final class ConnectStart extends WorkerCommand {
   private Map<String, Object> clientConfig(Map<String, String> overrides) {
     Map<String, String> own = WorkerProperties.connection(new HashMap<>(overrides));
     String bootstrap = own.get("bootstrap.servers");
-    Map<String, Object> config = bootstrap == null ? client.connect() : client.connect(bootstrap);
+    Map<String, Object> config =
+        bootstrap == null ? client.connect() : client.connect(bootstrap, "the worker's properties");
     config.putAll(own);
     return config;
   }
