@@ -19,6 +19,7 @@ import io.millrace.toolkit.client.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.ZonedDateTime;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -140,15 +141,17 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Option(
       names = "--isolation-level",
       paramLabel = "LEVEL",
-      defaultValue = "read_uncommitted",
-      description = "read_uncommitted or read_committed (default: ${DEFAULT-VALUE}).")
-  String isolationLevel = "read_uncommitted";
+      description =
+          "read_committed (default), or read_uncommitted, which also prints the records of open"
+              + " and aborted transactions.")
+  @Nullable String isolationLevel;
 
   @Mixin ClientOptions client = new ClientOptions();
   @Mixin JsonOption json = new JsonOption();
 
   private @Nullable Pattern pattern;
   private @Nullable Template template;
+  private Map<String, Object> connection = Map.of();
   private boolean groupStartsAtEnd;
 
   public ConsumeCommand(Console console) {
@@ -201,6 +204,9 @@ public final class ConsumeCommand implements Callable<Integer> {
       }
       long printed = run.print(printer, selection, out);
       commits.finish();
+      if (!out.isBroken(0)) {
+        OpenTransactions.note(console, connection, run.stoppedAtEnd());
+      }
       Runtime.getRuntime().removeShutdownHook(onSignal);
       return end(printed);
     } catch (WakeupException _) {
@@ -268,7 +274,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       throw CommandFailure.usage(
           "--share-group excludes --group, --group-protocol, --key, --grep and --query", "");
     }
-    if (extent.isChosen() || extent.fromBeginning || !isolationLevel.equals("read_uncommitted")) {
+    if (extent.isChosen() || extent.fromBeginning || isolationLevel != null) {
       throw CommandFailure.usage(
           "a share group's start and isolation level are settings of the group",
           "for example: millrace config set group ID share.auto.offset.reset=earliest");
@@ -342,12 +348,16 @@ public final class ConsumeCommand implements Callable<Integer> {
   }
 
   private Map<String, Object> config() {
-    Map<String, Object> config = client.connect();
+    connection = client.connect();
+    Map<String, Object> config = new HashMap<>(connection);
     groupStartsAtEnd =
         extent.from() instanceof Mark.BeforeEnd && !config.containsKey("auto.offset.reset");
     // The start is set explicitly. If retention overtakes a position, the remaining records follow.
     config.putIfAbsent("auto.offset.reset", "earliest");
-    config.putIfAbsent("isolation.level", isolationLevel);
+    config.putIfAbsent("isolation.level", "read_committed");
+    if (isolationLevel != null) {
+      config.put("isolation.level", isolationLevel);
+    }
     config.putIfAbsent("allow.auto.create.topics", "false");
     config.putIfAbsent("fetch.max.wait.ms", 200);
     // What is committed is what was printed, see GroupCommits.

@@ -30,6 +30,7 @@ final class ConsumeRun {
   private final ClientWarnings warnings;
   private final Extent extent;
   private final Subscription subscription;
+  private final Reach reach;
   private final Deadline deadline = Deadline.current();
   private @Nullable GroupCommits commits;
   private long probedNs = System.nanoTime();
@@ -46,6 +47,7 @@ final class ConsumeRun {
     this.warnings = warnings;
     this.extent = extent;
     this.subscription = subscription;
+    this.reach = new Reach(consumer, extent.end());
   }
 
   /// Reads the topics as a member of the consumer's group.
@@ -110,7 +112,6 @@ final class ConsumeRun {
   ///
   /// @return how many were printed
   long print(RecordPrinter printer, Selection selection, ConsumeOutput out) throws IOException {
-    var reach = new Reach(consumer, extent.end());
     long limit = extent.maxMessages == null ? Long.MAX_VALUE : extent.maxMessages;
     var printing = new Printing(printer, selection, reach, limit);
     long lastNs = System.nanoTime();
@@ -147,6 +148,11 @@ final class ConsumeRun {
         }
       }
     }
+  }
+
+  /// The ends at which reading has stopped, unless the user has named their offset.
+  Map<TopicPartition, Long> stoppedAtEnd() {
+    return reach.isReached() ? reach.unnamedEnds() : Map.of();
   }
 
   /// New partitions have no position, so `auto.offset.reset` starts them at their beginning.

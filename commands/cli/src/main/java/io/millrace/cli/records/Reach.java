@@ -55,6 +55,13 @@ final class Reach {
             .allMatch(each -> consumer.position(each) >= ends.getOrDefault(each, 0L));
   }
 
+  /// The ends that are not simply an offset that was asked for.
+  Map<TopicPartition, Long> unnamedEnds() {
+    Map<TopicPartition, Long> unnamed = new HashMap<>(ends);
+    unnamed.values().removeIf(end -> new Mark.Exact(end).equals(until));
+    return unnamed;
+  }
+
   /// Whether a position lies within the range that is read.
   boolean includes(TopicPartition partition, long position) {
     return position <= ends.getOrDefault(partition, Long.MAX_VALUE);

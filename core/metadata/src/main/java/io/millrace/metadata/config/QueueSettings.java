@@ -2,6 +2,7 @@ package io.millrace.metadata.config;
 
 import io.millrace.runtime.Backoff;
 import java.util.Map;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
@@ -14,6 +15,10 @@ import org.apache.kafka.server.common.ShareVersion;
 /// The share group settings that Kafka does not have. All are off by default.
 public record QueueSettings(
     int retryBackoffMs, int retryBackoffMaxMs, int deliveryDelayMs, boolean copyHeaders) {
+  /// The default of `share.isolation.level`. With Kafka's, workers run the jobs of aborted
+  /// transactions.
+  public static final IsolationLevel DEFAULT_ISOLATION = IsolationLevel.READ_COMMITTED;
+
   public static final String RETRY_BACKOFF_MS = "share.retry.backoff.ms";
   public static final String RETRY_BACKOFF_MAX_MS = "share.retry.backoff.max.ms";
   public static final String DELIVERY_DELAY_MS = "share.delivery.delay.ms";

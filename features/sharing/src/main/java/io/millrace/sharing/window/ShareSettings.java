@@ -28,7 +28,7 @@ public record ShareSettings(
         group.shareDeliveryCountLimit().orElse(defaults.shareGroupDeliveryCountLimit()),
         group.sharePartitionMaxRecordLocks().orElse(defaults.shareGroupPartitionMaxRecordLocks()),
         group.shareRenewAcknowledgeEnable().orElse(true),
-        group.shareIsolationLevel().orElse(IsolationLevel.READ_UNCOMMITTED)
+        group.shareIsolationLevel().orElse(QueueSettings.DEFAULT_ISOLATION)
             == IsolationLevel.READ_COMMITTED,
         group.getString(GroupConfig.SHARE_AUTO_OFFSET_RESET_CONFIG),
         deadLetters ? group.errorsDLQTopicName() : "",

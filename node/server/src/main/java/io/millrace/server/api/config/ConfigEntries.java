@@ -58,17 +58,18 @@ record ConfigEntries(EffectiveConfig config, boolean withSynonyms, boolean withD
     ConfigDef.@Nullable Type type =
         own != null ? own.type : GroupConfig.configType(name).orElse(null);
     Optional<String> brokerName = own != null ? Optional.empty() : GroupConfig.brokerSynonym(name);
+    boolean isolation = name.equals(GroupConfig.SHARE_ISOLATION_LEVEL_CONFIG);
+    Object byDefault =
+        isolation
+            ? QueueSettings.DEFAULT_ISOLATION.toString()
+            : GroupConfig.CONFIG_DEF.defaultValues().get(name);
     List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
     if (brokerName.isPresent()) {
       synonyms = brokerLevels(brokerName.get(), brokerSynonyms(brokerName.get()), isSecret(type));
-    } else if (GroupConfig.CONFIG_DEF.defaultValues().get(name) != null) {
-      synonyms.add(
-          synonym(
-              name,
-              text(GroupConfig.CONFIG_DEF.defaultValues().get(name), type),
-              ConfigSource.DEFAULT_CONFIG));
+    } else if (byDefault != null) {
+      synonyms.add(synonym(name, text(byDefault, type), ConfigSource.DEFAULT_CONFIG));
     }
-    String text = text(value, type);
+    String text = text(isolation && !stored.containsKey(name) ? byDefault : value, type);
     if (stored.containsKey(name)) {
       synonyms.addFirst(synonym(name, text, ConfigSource.GROUP_CONFIG));
     }
