@@ -2,6 +2,7 @@ package io.millrace.cli.records;
 
 import io.millrace.cli.client.ClientOptions;
 import io.millrace.cli.client.ClientWarnings;
+import io.millrace.cli.command.AcceptOption;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
 import io.millrace.toolkit.CommandFailure;
@@ -91,6 +92,7 @@ public final class ProduceCommand implements Callable<Integer> {
       description = "all, 1 or 0 (default: ${DEFAULT-VALUE}).")
   String acks = "all";
 
+  @Mixin AcceptOption accept = new AcceptOption();
   @Mixin ClientOptions client = new ClientOptions();
   @Mixin JsonOption json = new JsonOption();
 
@@ -107,11 +109,17 @@ public final class ProduceCommand implements Callable<Integer> {
         var warnings = ClientWarnings.listen(client.bootstrap())) {
       Map<String, Object> config = config();
       try (var producer =
-          new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
+              new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+          var expired = new ExpiredRecords(config, accept)) {
         var delivery = new Delivery(producer, warnings, topic, partition, headers);
         var run =
             new ProduceRun(
-                console, input, delivery, new Destinations(producer, warnings, config), partition);
+                console,
+                input,
+                delivery,
+                new Destinations(producer, warnings, config),
+                expired,
+                partition);
         Deadline deadline = Deadline.current();
         deadline.renew();
         deadline.track(delivery::acknowledged, () -> run.isWaiting() || delivery.hasFailed());

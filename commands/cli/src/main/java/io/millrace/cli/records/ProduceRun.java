@@ -17,6 +17,7 @@ final class ProduceRun {
   private final InputOptions options;
   private final Delivery delivery;
   private final Destinations destinations;
+  private final ExpiredRecords expired;
   private final @Nullable Integer partition;
   private volatile boolean asking;
   private boolean looksDumped;
@@ -27,11 +28,13 @@ final class ProduceRun {
       InputOptions options,
       Delivery delivery,
       Destinations destinations,
+      ExpiredRecords expired,
       @Nullable Integer partition) {
     this.console = console;
     this.options = options;
     this.delivery = delivery;
     this.destinations = destinations;
+    this.expired = expired;
     this.partition = partition;
   }
 
@@ -56,6 +59,7 @@ final class ProduceRun {
       return;
     }
     InputCheck.require(options.name(), input, options, record -> requireSendable(record, maxBytes));
+    expired.requireConsent("Nothing was written.");
     if (looksDumped) {
       console.note("These lines look like `consume --json`; -i dump writes the records in them.");
     }
@@ -74,6 +78,7 @@ final class ProduceRun {
     looksDumped |= record.line() == 1 && options.isPlain() && isDump(record.value());
     String topic = delivery.topic(record);
     int count = partitions(topic);
+    hasExpired(record);
     Integer wanted = record.partition();
     if (partition == null && wanted != null && (wanted < 0 || wanted >= count)) {
       throw DoubtfulInput.at(
@@ -88,6 +93,16 @@ final class ProduceRun {
           "raise the limit with -X max.request.size=BYTES; max.message.bytes of the topic"
               + " must allow it");
     }
+  }
+
+  /// Also notes it for [ExpiredRecords#requireConsent].
+  private boolean hasExpired(InputRecord record) {
+    if (!(record.timestamp() instanceof Long timestampMs)) {
+      return false;
+    }
+    String topic = delivery.topic(record);
+    partitions(topic); // Creates it.
+    return expired.add(topic, timestampMs);
   }
 
   private static boolean isDump(byte @Nullable [] value) {
@@ -118,6 +133,9 @@ final class ProduceRun {
     try {
       InputRecord record = reader.next();
       if (record != null) {
+        if (hasExpired(record)) {
+          expired.requireConsent("The records before line " + record.line() + " were written.");
+        }
         delivery.send(record);
       }
       return record != null;

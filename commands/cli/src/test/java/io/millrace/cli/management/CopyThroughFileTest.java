@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.CommandRun;
+import io.millrace.toolkit.ExitCode;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -80,8 +83,7 @@ class CopyThroughFileTest {
     try (var _ = pay("jobs")) {
       String earliest = " share.auto.offset.reset=earliest";
       node.run("millrace config set group plain" + earliest);
-      node.run(
-          "millrace config set group eager share.isolation.level=read_uncommitted" + earliest);
+      node.run("millrace config set group eager share.isolation.level=read_uncommitted" + earliest);
 
       assertThat(node.run("millrace consume jobs --share-group plain -n 1").out().lines())
           .containsExactly("paid");
@@ -89,6 +91,35 @@ class CopyThroughFileTest {
           .containsExactly("aborted");
       assertThat(node.run("millrace config describe group plain --all").out())
           .containsPattern("share.isolation.level\\W+read_committed");
+    }
+  }
+
+  @Test
+  void anImportOfRecordsThatRetentionWouldDeleteNeedsConsent() throws Exception {
+    node.run("millrace topic create history -c retention.ms=-1");
+    node.produce("history", 0, 2, Duration.ZERO);
+    node.produce("history", 0, 3, Duration.ofDays(30));
+    Path dump = directory.resolve("dump");
+    Files.writeString(dump, node.run("millrace consume history --from-beginning -e --json").out());
+    String produce = "millrace produce -i dump -f " + dump;
+
+    CommandRun refused = node.run(produce + " created-by-produce");
+
+    assertThat(refused.status()).isEqualTo(ExitCode.FAILED);
+    assertThat(refused.err()).contains("3 of the records", "--accept loses-records");
+    assertThat(node.run("millrace consume created-by-produce --from-beginning -e").out()).isEmpty();
+    assertThat(node.run(produce + " created-by-produce --accept loses-records").err())
+        .contains("5 records to");
+    for (String setting :
+        new String[] {
+          "retention.ms=-1",
+          "retention.ms=31d",
+          "cleanup.policy=",
+          "message.timestamp.type=LogAppendTime"
+        }) {
+      String topic = setting.replace('=', '-');
+      node.run("millrace topic create " + topic + " -c " + setting);
+      assertThat(node.run(produce + " " + topic).err()).as(setting).contains("5 records to");
     }
   }
 }
