@@ -6,6 +6,7 @@ import io.millrace.benchmark.broker.KafkaBroker;
 import io.millrace.benchmark.broker.KafkaLibrary;
 import io.millrace.benchmark.broker.MillraceBroker;
 import io.millrace.benchmark.report.Report;
+import io.millrace.toolkit.process.Children;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ final class Field implements AutoCloseable {
     Path parent = options.dir == null ? Path.of(System.getProperty("java.io.tmpdir")) : options.dir;
     Files.createDirectories(parent);
     Field field = new Field(Files.createTempDirectory(parent.toAbsolutePath(), "millrace-bench-"));
+    Children.deleteOnExit(field.directory);
     try {
       if (!options.millrace.equals(NONE)) {
         field.add(millrace("millrace", options.millrace, options, field));

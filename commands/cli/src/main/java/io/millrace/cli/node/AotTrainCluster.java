@@ -4,6 +4,7 @@ import io.millrace.server.Node;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.input.NodeProperties;
+import io.millrace.toolkit.process.Children;
 import io.millrace.toolkit.process.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -75,10 +76,10 @@ final class AotTrainCluster {
         awaitReady(node);
       }
       Process writer =
-          commands
-              .with(null, "--replicated", bootstrap())
-              .redirectError(ProcessBuilder.Redirect.INHERIT)
-              .start();
+          Children.start(
+              commands
+                  .with(null, "--replicated", bootstrap())
+                  .redirectError(ProcessBuilder.Redirect.INHERIT));
       awaitLoad(writer);
       Thread feed = Thread.ofPlatform().name("feed").start(() -> feed(writer.getOutputStream()));
       try {

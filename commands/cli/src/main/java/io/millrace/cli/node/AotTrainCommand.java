@@ -8,6 +8,7 @@ import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.input.NodeProperties;
+import io.millrace.toolkit.process.Children;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.Socket;
@@ -98,7 +99,8 @@ public final class AotTrainCommand implements Callable<Integer> {
 
   /// The node lives on while the cluster is trained, long enough for its regular duties to run.
   private int use(Node node, Path directory) throws IOException, InterruptedException {
-    int status = commands(commandsCache, "127.0.0.1:" + port(node)).inheritIO().start().waitFor();
+    int status =
+        Children.start(commands(commandsCache, "127.0.0.1:" + port(node)).inheritIO()).waitFor();
     if (status == ExitCode.OK) {
       scrape(node);
       trainCluster(directory);

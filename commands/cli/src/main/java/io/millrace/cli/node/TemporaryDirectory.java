@@ -2,6 +2,7 @@ package io.millrace.cli.node;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.millrace.toolkit.process.Children;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -17,8 +18,7 @@ record TemporaryDirectory(Path path) implements AutoCloseable {
   private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
   static TemporaryDirectory create(String prefix) throws IOException {
-    Path path = Files.createTempDirectory(prefix);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> tryDelete(path)));
+    Path path = Children.deleteOnExit(Files.createTempDirectory(prefix));
     try (DirectoryStream<Path> siblings =
         Files.newDirectoryStream(path.getParent(), prefix + "*")) {
       for (Path sibling : siblings) {

@@ -1,5 +1,6 @@
 package io.millrace.cli.records;
 
+import io.millrace.toolkit.process.Children;
 import io.millrace.cli.records.text.RecordPrinter;
 import io.millrace.runtime.Invariant;
 import io.millrace.toolkit.CommandFailure;
@@ -81,14 +82,12 @@ interface JobHandler {
       variables.put("JOB_PARTITION", Integer.toString(record.partition()));
       variables.put("JOB_OFFSET", Long.toString(record.offset()));
       record.deliveryCount().ifPresent(count -> variables.put("JOB_DELIVERY", count.toString()));
-      Process process = builder.start();
+      Process process = Children.start(builder);
       Thread.ofPlatform().daemon().start(() -> write(input, process));
       try {
         return process.waitFor();
       } catch (InterruptedException e) {
-        List<ProcessHandle> descendants = process.descendants().toList();
-        process.toHandle().destroy();
-        descendants.forEach(ProcessHandle::destroy);
+        Children.end(process);
         throw e;
       }
     }

@@ -50,7 +50,7 @@ public final class BackgroundWorker {
                   "--command-config",
                   clientFile.toString()));
       BackgroundProcess worker =
-          new Launcher("the Connect worker", command, directory.log()).start();
+          new Launcher("the Connect worker", command, directory.log()).detached().start();
       try {
         worker.awaitReady(START_TIMEOUT, () -> directory.running().isPresent());
       } catch (CommandFailure e) {

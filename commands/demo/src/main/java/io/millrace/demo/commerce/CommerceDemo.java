@@ -3,6 +3,7 @@ package io.millrace.demo.commerce;
 import io.millrace.admin.text.ShellWords;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
+import io.millrace.toolkit.process.Children;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ public record CommerceDemo(
     Deployment.stop(console, directory.toAbsolutePath());
   }
 
-  /// @param directory null for a temporary one, which is deleted after an exact result
+  /// @param directory null for a temporary one, which is deleted after an exact result or a signal
   /// @param keep leaves the processes running
   /// @param onResult called before the processes stop
   /// @return whether the result was exact
@@ -37,32 +38,37 @@ public record CommerceDemo(
     Example example = Example.fetch(console, kafkaVersion);
     Path root = createRoot(directory);
     console.note("Data and logs: " + root);
-    var cleanup = new Thread(() -> Deployment.stop(console, root), "stop-demo");
-    Runtime.getRuntime().addShutdownHook(cleanup);
-
-    var deployment = new Deployment(console, root, postgres, example, ordersPerSecond);
-    deployment.start();
-    Result result = new Scenario(console, deployment).run(faults, load);
-    onResult.accept(result);
-    if (keep) {
-      deployment.startCheckout();
-      deployment.endpoints().forEach(console::note);
-      console.note("Probe       " + deployment.startProbe());
-      console.note(
-          "Stop it with: millrace demo commerce --stop --dir " + ShellWords.word(root.toString()));
-    } else {
-      Deployment.stop(console, root);
-      if (directory == null && result.exact()) {
+    boolean wipe = false;
+    try {
+      var deployment = new Deployment(console, root, postgres, example, ordersPerSecond);
+      deployment.start();
+      Result result = new Scenario(console, deployment).run(faults, load);
+      onResult.accept(result);
+      if (keep) {
+        deployment.startCheckout();
+        deployment.endpoints().forEach(console::note);
+        console.note("Probe       " + deployment.startProbe());
+        Children.release();
+        console.note(
+            "Stop it with: millrace demo commerce --stop --dir "
+                + ShellWords.word(root.toString()));
+      } else {
+        Deployment.stop(console, root);
+        wipe = directory == null && result.exact();
+      }
+      return result.exact();
+    } finally {
+      if (wipe) {
         Utils.delete(root.toFile());
+      } else {
+        Children.keep(root);
       }
     }
-    Runtime.getRuntime().removeShutdownHook(cleanup);
-    return result.exact();
   }
 
   private static Path createRoot(@Nullable Path directory) throws IOException {
     if (directory == null) {
-      return Files.createTempDirectory("millrace-commerce");
+      return Children.deleteOnExit(Files.createTempDirectory("millrace-commerce"));
     }
     try (Stream<Path> entries = Files.list(Files.createDirectories(directory))) {
       if (entries.findAny().isPresent()) {

@@ -5,6 +5,7 @@ import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.cluster.LocalCluster;
 import io.millrace.toolkit.cluster.NodeFigures;
+import io.millrace.toolkit.process.Children;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,17 +23,23 @@ public record FailoverDemo(
   public record Result(
       List<Story.Outcome> outcomes, OrderLedger ledger, Timeline timeline, boolean clean) {}
 
-  /// @param directory null for a temporary one, which is deleted after a clean run
+  /// @param directory null for a temporary one, which is deleted after a clean run or a signal
   /// @param onResult called before the cluster stops
   /// @return whether the run was clean
   public boolean run(@Nullable Path directory, Consumer<Result> onResult)
       throws IOException, InterruptedException {
     Path at =
         directory == null
-            ? Files.createTempDirectory("millrace-demo")
+            ? Children.deleteOnExit(Files.createTempDirectory("millrace-demo"))
             : directory.toAbsolutePath().normalize();
     console.note("Starting three brokers in " + at + ".");
-    LocalCluster cluster = LocalCluster.start(console, at, 3, settings);
+    LocalCluster cluster;
+    try {
+      cluster = LocalCluster.start(console, at, 3, settings);
+    } catch (RuntimeException e) {
+      Children.keep(at);
+      throw e;
+    }
     boolean clean = false;
     try {
       Result result = play(cluster);
@@ -43,6 +50,7 @@ public record FailoverDemo(
       if (directory == null && clean) {
         cluster.stopAndWipe();
       } else {
+        Children.keep(at);
         cluster.stop();
         console.note("Data and output of the nodes: " + at);
       }

@@ -3,6 +3,7 @@ package io.millrace.demo.regions;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.client.Failures;
 import io.millrace.toolkit.cluster.LinkedClusters;
+import io.millrace.toolkit.process.Children;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,14 +18,14 @@ public record RegionsDemo(Console console) {
   private static final List<String> SETTINGS =
       List.of("offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3");
 
-  /// @param directory null for a temporary one, which is deleted after an exact result
+  /// @param directory null for a temporary one, which is deleted after an exact result or a signal
   /// @param onResult called before the clusters stop
   /// @return whether the result was exact
   public boolean run(@Nullable Path directory, Consumer<Scenario.Result> onResult)
       throws IOException, InterruptedException {
     Path root =
         directory == null
-            ? Files.createTempDirectory("millrace-regions")
+            ? Children.deleteOnExit(Files.createTempDirectory("millrace-regions"))
             : directory.toAbsolutePath().normalize();
     List<String> regions = Stream.of(Region.values()).map(Region::id).toList();
     var clusters = new LinkedClusters(console, root, regions, Region::roundTrip, SETTINGS);
@@ -40,6 +41,9 @@ public record RegionsDemo(Console console) {
       throw Failures.of("demo", e);
     } finally {
       boolean wipe = exact && directory == null;
+      if (!wipe) {
+        Children.keep(root);
+      }
       clusters.stop(wipe);
       if (wipe) {
         Files.delete(root);

@@ -27,9 +27,6 @@ public final class LinkedClusters {
   /// By the calling and the called region.
   private final Map<List<String>, DelayProxy> proxies = new HashMap<>();
 
-  private final Thread shutdownHook =
-      new Thread(() -> nodes().stream().map(ClusterNode::process).forEach(it -> it.signal("KILL")));
-
   /// Writes the configuration to a new or empty directory, and starts nothing.
   ///
   /// @param settings `key=value` for every node
@@ -72,7 +69,6 @@ public final class LinkedClusters {
 
   /// Waits until all clusters are ready. Call [#stop] even if this fails.
   public void start() throws IOException {
-    Runtime.getRuntime().addShutdownHook(shutdownHook);
     for (DelayProxy proxy : proxies.values()) {
       proxy.listen();
     }
@@ -96,7 +92,6 @@ public final class LinkedClusters {
   /// @param wipe also deletes the clusters' files
   public void stop(boolean wipe) throws IOException, InterruptedException {
     Shutdown.run(console, nodes(), TIMEOUT_SECONDS);
-    Runtime.getRuntime().removeShutdownHook(shutdownHook);
     for (DelayProxy proxy : proxies.values()) {
       proxy.close();
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 
 /// A local cluster for programs: what `millrace cluster` does, without its words. Every method
-/// returns when its effect is there.
+/// returns when its effect is there. Nodes end with the program.
 public final class LocalCluster {
   private static final int TIMEOUT_SECONDS = 60;
 
@@ -30,7 +30,7 @@ public final class LocalCluster {
           cluster.propertiesFile(node), ClusterPlan.properties(cluster, node, settings));
     }
     cluster.save();
-    new Startup(console, TIMEOUT_SECONDS).runNew(cluster);
+    new Startup(console, TIMEOUT_SECONDS, List.of()).runNew(cluster);
     ClusterState.update(directory, ClusterState::founded);
     return new LocalCluster(console, directory);
   }
@@ -62,7 +62,8 @@ public final class LocalCluster {
   /// Starts a node again and waits until it answers; one that still runs is ended cleanly first.
   public void restart(int id) throws InterruptedException {
     Shutdown.run(console, List.of(node(id)), TIMEOUT_SECONDS);
-    new Startup(console, TIMEOUT_SECONDS).run(ClusterState.load(directory), List.of(node(id)));
+    new Startup(console, TIMEOUT_SECONDS, List.of())
+        .run(ClusterState.load(directory), List.of(node(id)));
   }
 
   /// What each node that answers has counted since it started.

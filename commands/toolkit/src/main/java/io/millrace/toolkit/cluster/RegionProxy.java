@@ -53,6 +53,7 @@ public final class RegionProxy {
     List<String> arguments = List.of("cluster", "proxy", "--dir", cluster.directory().toString());
     return new Launcher("the proxy", Launcher.millrace(arguments), cluster.proxyOutputFile())
         .in(cluster.directory())
+        .detached()
         .start()
         .process();
   }

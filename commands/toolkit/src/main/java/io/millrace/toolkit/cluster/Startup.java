@@ -10,6 +10,7 @@ import io.millrace.toolkit.process.OsProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Starts nodes and waits for these alone: until each answers with a controller and all of them.
@@ -25,7 +26,7 @@ public final class Startup {
 
   private final Console console;
   private final long timeoutMs;
-  private final List<String> jvmOptions;
+  private final UnaryOperator<Launcher> customize;
 
   /// What the progress line says; any thread.
   private volatile String waitsFor = "the processes";
@@ -35,12 +36,18 @@ public final class Startup {
 
   private long answeredNs;
 
+  /// For nodes that outlive this command.
   public Startup(Console console, int timeoutSeconds) {
-    this(console, timeoutSeconds, List.of());
+    this(console, timeoutSeconds, Launcher::detached);
   }
 
+  /// For nodes that end with this command.
   Startup(Console console, int timeoutSeconds, List<String> jvmOptions) {
-    this.jvmOptions = jvmOptions;
+    this(console, timeoutSeconds, launcher -> launcher.withJvmOptions(jvmOptions));
+  }
+
+  private Startup(Console console, int timeoutSeconds, UnaryOperator<Launcher> customize) {
+    this.customize = customize;
     this.console = console;
     this.timeoutMs = TimeUnit.SECONDS.toMillis(timeoutSeconds);
   }
@@ -86,11 +93,14 @@ public final class Startup {
     List<String> arguments =
         new ArrayList<>(List.of("start", "-c", cluster.propertiesFile(node).toString()));
     arguments.addAll(node.formatOptions());
-    List<String> options = new ArrayList<>(jvmOptions);
+    List<String> options = new ArrayList<>();
     if (cluster.regions().exist()) {
       options.add(cluster.regions().routesFrom(node.id()).toJvmOption());
     }
-    return new Launcher("node " + node.id(), Launcher.millrace(arguments), cluster.outputFile(node))
+    return customize
+        .apply(
+            new Launcher(
+                "node " + node.id(), Launcher.millrace(arguments), cluster.outputFile(node)))
         .in(cluster.directory())
         .withJvmOptions(options)
         .withVariable("MILLRACE_JMX_PORT_OFFSET", Integer.toString(node.id() - 1))

@@ -14,13 +14,15 @@ import java.util.stream.Stream;
 /// Starts every background process: nodes, also those of benchmarks, the region proxy, Connect
 /// workers and the demos' servers.
 ///
-/// The process gets its own session, so it survives Ctrl-C and a closed terminal. Each wrapper uses
-/// `exec`, so the pid is that of the program.
+/// The process is one of the command's [Children], unless it is [#detached]. It gets its own
+/// session, so the terminal's signals do not reach it. Each wrapper uses `exec`, so the pid is that
+/// of the program.
 public final class Launcher {
   private final String name;
   private final Path log;
   private final List<String> command;
   private final ProcessBuilder builder;
+  private boolean detached;
 
   /// @param name identifies the process in errors
   /// @param log standard output and standard error are appended to it
@@ -40,6 +42,12 @@ public final class Launcher {
   /// Keeps the process in this session: Ctrl-C ends it, and Linux gives it no separate CPU share.
   public Launcher attached() {
     builder.command(command);
+    return this;
+  }
+
+  /// Lets the process outlive this command.
+  public Launcher detached() {
+    detached = true;
     return this;
   }
 
@@ -87,7 +95,7 @@ public final class Launcher {
 
   private Process spawn() {
     try {
-      return builder.start();
+      return detached ? builder.start() : Children.start(builder);
     } catch (IOException e) {
       throw CommandFailure.failed("cannot start " + name + ": " + e.getMessage(), "");
     }

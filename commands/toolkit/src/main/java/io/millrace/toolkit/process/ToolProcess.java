@@ -6,9 +6,9 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /// Runs the simulator, the benchmark or Maven's resolver in a second JVM. Their jars are in
 /// `lib/tools`, off a node's class path, because they rewrite classes, send malformed requests and
@@ -17,6 +17,9 @@ public final class ToolProcess {
   /// JVM flags that make all identity hashes equal, which the simulator needs to be deterministic.
   public static final List<String> CONSTANT_HASHES =
       List.of("-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2");
+
+  /// A tool first ends its own children, and deletes their data.
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
 
   private ToolProcess() {}
 
@@ -28,26 +31,13 @@ public final class ToolProcess {
     command.addAll(jvmFlags);
     command.addAll(List.of("-cp", classPath(), mainClass));
     command.addAll(arguments);
-    Process tool = start(command);
+    Process tool = Children.start(new ProcessBuilder(command).inheritIO(), STOP_TIMEOUT);
     try {
       return tool.waitFor();
     } catch (InterruptedException e) {
       tool.destroy();
       Thread.currentThread().interrupt();
       return ExitCode.FAILED;
-    }
-  }
-
-  /// Ctrl-C reaches both processes, SIGTERM only this one. It may arrive during the start.
-  private static Process start(List<String> command) throws IOException {
-    var started = new CompletableFuture<Process>();
-    Runnable stop = () -> started.thenAccept(Process::destroy).exceptionally(_ -> null).join();
-    Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop-tool"));
-    try {
-      started.complete(new ProcessBuilder(command).inheritIO().start());
-      return started.resultNow();
-    } finally {
-      started.cancel(false); // Releases the hook if the start has failed.
     }
   }
 

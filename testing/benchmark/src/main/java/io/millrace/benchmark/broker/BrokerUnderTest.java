@@ -35,7 +35,6 @@ public final class BrokerUnderTest implements AutoCloseable {
   private final List<String> command;
   private final boolean servesMetrics;
   private final Map<String, String> addedEnvironment = new HashMap<>();
-  private final Thread killer = new Thread(this::kill, "end the broker");
   private volatile OsProcess process = STOPPED;
 
   BrokerUnderTest(
@@ -45,7 +44,6 @@ public final class BrokerUnderTest implements AutoCloseable {
     this.node = node;
     this.command = command;
     this.servesMetrics = servesMetrics;
-    Runtime.getRuntime().addShutdownHook(killer);
   }
 
   /// The same node with another command line.
@@ -257,6 +255,5 @@ public final class BrokerUnderTest implements AutoCloseable {
   @Override
   public void close() throws IOException {
     stop();
-    Runtime.getRuntime().removeShutdownHook(killer);
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.benchmark.broker;
 
+import io.millrace.toolkit.process.Children;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -12,7 +13,8 @@ public final class Command {
   /// Runs `command` in `directory`; an exit code other than 0 is an error that shows the output.
   public static void run(List<String> command, Path directory) throws IOException {
     Process process =
-        new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).start();
+        Children.start(
+            new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true));
     process.getOutputStream().close();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int code;
