@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import io.millrace.admin.text.InvalidInput;
+import io.millrace.cli.command.Arguments;
 import io.millrace.cli.command.OutputType;
 import io.millrace.cli.command.Version;
 import io.millrace.cli.node.AotTrainCommand;
@@ -27,7 +28,13 @@ public final class Main {
     if (System.getProperty("java.security.auth.login.config") instanceof String file) {
       JaasFile.install(file);
     }
-    int status = run(console, args);
+    int status;
+    try {
+      Arguments.requireDecoded(args);
+      status = run(console, args);
+    } catch (CommandFailure failure) {
+      status = failed(console, failure);
+    }
     // A reader such as `head` may close its pipe early, but a truncated file is a failure.
     if (console.out().checkError() && OutputType.ofStdout() == OutputType.FILE) {
       console.failure(

@@ -1,10 +1,10 @@
 package io.millrace.cli.records;
 
-import io.millrace.toolkit.process.Children;
 import io.millrace.cli.records.text.RecordPrinter;
 import io.millrace.runtime.Invariant;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
+import io.millrace.toolkit.process.Children;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -78,6 +78,10 @@ interface JobHandler {
               .inheritIO()
               .redirectInput(ProcessBuilder.Redirect.PIPE);
       Map<String, String> variables = builder.environment();
+      // The launcher has replaced the user's locale only for this JVM.
+      if (System.getProperty("millrace.lc.all") instanceof String original) {
+        variables.compute("LC_ALL", (_, _) -> original.isEmpty() ? null : original);
+      }
       variables.put("JOB_TOPIC", record.topic());
       variables.put("JOB_PARTITION", Integer.toString(record.partition()));
       variables.put("JOB_OFFSET", Long.toString(record.offset()));
