@@ -68,6 +68,9 @@ public final class TopicSendBack extends AdminCommand {
           "Accept this source or destination, although only the records' headers name it.")
   List<String> allowed = new ArrayList<>();
 
+  @Option(names = "--again", description = "Also send the records that were sent back before.")
+  boolean again;
+
   @Option(names = "--execute", description = "Write them; otherwise they are only counted.")
   boolean execute;
 
@@ -91,7 +94,7 @@ public final class TopicSendBack extends AdminCommand {
   protected int run(Admin admin) {
     ClusterClients clients = new CommandClients(admin, client.connect());
     try {
-      DeadLetters letters = DeadLetters.of(TopicView.plain(from), to, query, bounds);
+      DeadLetters letters = DeadLetters.of(TopicView.plain(from), to, query, bounds, again);
       try (TopicReader reader = TopicReader.open(clients, ReadPace.UNLIMITED, from)) {
         Survey survey =
             Survey.of(
@@ -138,13 +141,19 @@ public final class TopicSendBack extends AdminCommand {
       }
       return ExitCode.OK;
     } catch (CallFailure e) {
-      throw CommandFailure.failed(String.valueOf(e.getMessage()), "");
+      throw CommandFailure.failed(
+          String.valueOf(e.getMessage()), e.status() == 403 ? neededAcls() : "");
     } catch (IOException e) {
       throw CommandFailure.failed("The topic cannot be read: " + e.getMessage(), "");
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw CommandFailure.failed("Interrupted", "run the command again to continue");
     }
+  }
+
+  private String neededAcls() {
+    return "send-back needs Read on the topics that it reads, Write on their destinations, Write on the transactional id %1$s, and Read on the groups with the prefix %1$s; see millrace acl allow"
+        .formatted(DeadLetters.GROUP_PREFIX + from);
   }
 
   private void printRoutes(Survey survey, boolean sent) {

@@ -63,7 +63,8 @@ final class SendBackPlanner implements Planner {
       throw CallFailure.badRequest("The records are in " + from + " already");
     }
     var question = new Question(from, to.isEmpty() ? null : to, filter, bounds(from, wish));
-    DeadLetters letters = DeadLetters.of(reading.view(from), question.to, filter, question.bounds);
+    DeadLetters letters =
+        DeadLetters.of(reading.view(from), question.to, filter, question.bounds, false);
     Survey survey = survey(question, letters);
     for (Route route : survey.counts().keySet()) {
       require(visitor, from, route.destination());
@@ -165,7 +166,12 @@ final class SendBackPlanner implements Planner {
           + String.join(", ", unverified)
           + ". Search for some of the records and choose a topic, or run millrace topic send-back with --allow";
     }
-    return survey.total() > 0 ? null : "Nothing is left to send back";
+    if (survey.total() > 0) {
+      return null;
+    }
+    return survey.complete()
+        ? "Nothing is left to send back"
+        : "The oldest records have nothing left to send back. Choose a later start, or run millrace topic send-back";
   }
 
   /// The command line has neither masks nor a schema registry, and cannot begin at a record.

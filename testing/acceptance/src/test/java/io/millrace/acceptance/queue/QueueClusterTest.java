@@ -87,13 +87,13 @@ class QueueClusterTest {
         .isEqualTo("key-a a {trace=a}");
 
     clients.trim(queue.partition(), 1);
-    assertThat(CLUSTER.run("topic", "send-back", letters, "--query", "p:0", "--execute").err())
+    assertThat(CLUSTER.run("topic", "send-back", letters, "--again", "--execute").err())
         .contains("no longer exists");
 
     get(clients.admin().deleteTopics(List.of(queue.topic())).all());
     replicated(queue.topic(), 1, Map.of());
     queue.send("unrelated");
-    assertThat(CLUSTER.run("topic", "send-back", letters, "--query", "p:0", "--execute").err())
+    assertThat(CLUSTER.run("topic", "send-back", letters, "--again", "--execute").err())
         .contains("no longer exists");
   }
 

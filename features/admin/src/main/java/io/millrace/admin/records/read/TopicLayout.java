@@ -18,6 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /// Where the partitions of a topic are at a moment.
@@ -29,6 +30,12 @@ public record TopicLayout(String topic, Uuid id, int partitions, Map<Integer, No
   ///
   /// @throws CallFailure where there is no such topic, or no answer
   public static TopicLayout of(Admin admin, String topic) throws CallFailure, InterruptedException {
+    return of(admin, topic, "Read");
+  }
+
+  /// @param operation what the caller needs next, which includes Describe
+  public static TopicLayout of(Admin admin, String topic, String operation)
+      throws CallFailure, InterruptedException {
     try {
       TopicDescription described =
           admin.describeTopics(List.of(topic)).topicNameValues().values().iterator().next().get();
@@ -44,6 +51,9 @@ public record TopicLayout(String topic, Uuid id, int partitions, Map<Integer, No
       if (e.getCause() instanceof UnknownTopicOrPartitionException
           || e.getCause() instanceof InvalidTopicException) {
         throw CallFailure.notFound("The topic " + topic);
+      }
+      if (e.getCause() instanceof TopicAuthorizationException) {
+        throw CallFailure.forbidden(operation + " on the topic " + topic);
       }
       throw unanswered(e);
     }

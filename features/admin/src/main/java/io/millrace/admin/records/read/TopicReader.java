@@ -195,6 +195,9 @@ public final class TopicReader implements AutoCloseable {
       Long start = offsets(List.of(partition), OffsetSpec.earliest()).get(partition);
       return start == null ? null : new Chunk(partition, ByteBuffer.allocate(0), null, start, -1);
     }
+    if (answer.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()) {
+      throw CallFailure.forbidden("Read on the topic " + layout.topic());
+    }
     if (answer.errorCode() != Errors.NONE.code()) {
       return null;
     }

@@ -10,11 +10,6 @@ import io.millrace.admin.records.search.QueryParser;
 import io.millrace.admin.records.view.TopicView;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
@@ -22,22 +17,34 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param view how the dead-letter topic is seen by whom it is for
 /// @param to a topic for all of them; null for where each came from
-/// @param group whose offsets tell how far they went back already
+/// @param search the text of `query`
 /// @param query which of them go at all
 /// @param bounds the time range of those records
+/// @param again whether those that were sent before go once more
 public record DeadLetters(
-    TopicView view, @Nullable String to, String group, Query query, Places.Bounds bounds) {
+    TopicView view,
+    @Nullable String to,
+    String search,
+    Query query,
+    Places.Bounds bounds,
+    boolean again) {
   /// Begins the name of each group that stores progress.
   public static final String GROUP_PREFIX = "millrace-send-back.";
 
-  /// Records that match another search are remembered apart, since offsets cannot tell them.
-  ///
   /// @param search chooses some of the records; empty for all
   public static DeadLetters of(
-      TopicView from, @Nullable String to, String search, Places.Bounds bounds) throws CallFailure {
-    Query query = QueryParser.parse(search);
-    String apart = search.isEmpty() ? "" : "." + Integer.toHexString(search.hashCode());
-    return new DeadLetters(from, to, GROUP_PREFIX + from.topic() + apart, query, bounds);
+      TopicView from, @Nullable String to, String search, Places.Bounds bounds, boolean again)
+      throws CallFailure {
+    return new DeadLetters(from, to, search, QueryParser.parse(search), bounds, again);
+  }
+
+  /// The group that stores the progress, and the transactional id. Further groups begin with it.
+  public String group() {
+    return GROUP_PREFIX + from();
+  }
+
+  CallFailure lacksGroupAcl() {
+    return CallFailure.forbidden("Read on the groups with the prefix " + group());
   }
 
   /// The dead-letter topic.
@@ -45,9 +52,9 @@ public record DeadLetters(
     return view.topic();
   }
 
-  /// Whether a record of the [#open] ranges goes back.
-  boolean include(StoredRecord record, SentOffsets sent) {
-    return !record.aborted() && !sent.contains(record.offset()) && query.matches(record, view);
+  /// Whether a record of the [#open] ranges goes back, unless it has before.
+  boolean include(StoredRecord record) {
+    return !record.aborted() && query.matches(record, view);
   }
 
   /// As much of a record as [#include] and [#destination] look at.
@@ -87,36 +94,15 @@ public record DeadLetters(
 
   /// The ranges that a search with the same query and bounds reads, from their first unsent
   /// offsets.
-  Map<Integer, TopicReader.Range> open(TopicReader reader, Map<Integer, SentOffsets> sent)
+  Map<Integer, TopicReader.Range> open(TopicReader reader, SentLetters sent)
       throws CallFailure, InterruptedException {
     Map<Integer, TopicReader.Range> open = new HashMap<>();
     for (TopicReader.Range range : Places.of(reader, query, bounds, null).ranges(from())) {
-      long next = sent.getOrDefault(range.partition(), SentOffsets.NONE).next(range.from());
+      long next = sent.next(range.partition(), range.from());
       if (next < range.until()) {
         open.put(range.partition(), new TopicReader.Range(range.partition(), next, range.until()));
       }
     }
     return open;
-  }
-
-  /// Whether nothing before the [#open] ranges is left to send.
-  boolean beginsAtStart() {
-    return bounds.fromMs() == null;
-  }
-
-  /// The offsets that went back, by partition.
-  Map<Integer, SentOffsets> sent(Admin admin) throws CallFailure, InterruptedException {
-    try {
-      Map<TopicPartition, OffsetAndMetadata> offsets =
-          admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
-      return offsets.entrySet().stream()
-          .filter(entry -> entry.getKey().topic().equals(from()) && entry.getValue() != null)
-          .collect(
-              Collectors.toMap(
-                  entry -> entry.getKey().partition(), entry -> SentOffsets.of(entry.getValue())));
-    } catch (ExecutionException e) {
-      throw new CallFailure(
-          503, "Cannot determine which records were already sent back: " + e.getCause());
-    }
   }
 }

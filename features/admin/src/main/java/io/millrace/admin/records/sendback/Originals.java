@@ -46,14 +46,16 @@ final class Originals implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new CallFailure(503, "Stopped");
     }
-    if (found.isEmpty()) {
+    if (found.isEmpty() || found.getFirst().aborted()) {
       throw new CallFailure(
           409,
           "The dead letter at partition "
               + letter.partition()
               + ", offset "
               + letter.offset()
-              + " has only headers, and its original record no longer exists. A query with p: and o: can leave it out");
+              + " has only headers, and its original record "
+              + (found.isEmpty() ? "no longer exists" : "was aborted")
+              + ". A query with p: and o: can leave it out");
     }
     return found.getFirst();
   }

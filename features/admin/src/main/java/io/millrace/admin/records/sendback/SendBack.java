@@ -8,22 +8,27 @@ import io.millrace.admin.records.read.StoredRecord;
 import io.millrace.admin.records.read.TopicLayout;
 import io.millrace.admin.records.read.TopicReader;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 
 /// Writes dead letters back, each once.
 ///
-/// Every few hundred records are a transaction, together with the offset up to which they are read.
-/// Who begins again after a stop goes on there. Who begins while another one is at it takes over:
-/// the first one's transaction fails.
+/// Every few hundred records are a transaction, together with the offsets that are done. Who begins
+/// again after a stop goes on there. Who begins while another one is at it takes over: the first
+/// one's transaction fails.
 public final class SendBack {
 
   private static final int RECORDS = 500;
@@ -47,6 +52,7 @@ public final class SendBack {
   private final DeadLetters letters;
   private final Right right;
   private final Map<String, Integer> partitions = new HashMap<>();
+  private final Map<String, ConsumerGroupMetadata> groups = new HashMap<>();
   private long sent;
 
   public SendBack(ClusterClients clients, DeadLetters letters, Right right, CopyCheck copyCheck) {
@@ -73,28 +79,23 @@ public final class SendBack {
             "compression.type",
             "lz4");
     try (Producer<byte[], byte[]> producer = clients.producer(settings)) {
-      ConsumerGroupMetadata group = group();
       producer.initTransactions();
       // Only now is the last transaction of whoever was at it before over.
-      Map<Integer, SentOffsets> before = letters.sent(clients.admin());
+      SentLetters stored = SentLetters.read(clients.admin(), letters);
+      reader
+          .offsets(plan.ranges().keySet(), OffsetSpec.earliest())
+          .forEach((partition, start) -> stored.of(partition).onLogStart(start));
       long total =
           plan.ranges().values().stream().mapToLong(range -> range.until() - range.from()).sum();
       long done = 0;
       for (TopicReader.Range range : plan.ranges().values()) {
-        SentOffsets offsets = before.getOrDefault(range.partition(), SentOffsets.NONE);
-        long next = offsets.next(range.from());
+        long next = stored.next(range.partition(), range.from());
         done += next - range.from();
         while (next < range.until()) {
           progress.tell(done, total);
           long until = Math.min(range.until(), next + RECORDS);
-          offsets =
-              transaction(
-                  producer,
-                  group,
-                  reader,
-                  plan,
-                  new TopicReader.Range(range.partition(), next, until),
-                  offsets);
+          var step = new TopicReader.Range(range.partition(), next, until);
+          transaction(producer, reader, plan, step, stored);
           done += until - next;
           next = until;
         }
@@ -104,30 +105,48 @@ public final class SendBack {
     } catch (ProducerFencedException | InvalidProducerEpochException e) {
       throw new CallFailure(409, "Another run has taken over sending these records back");
     } catch (KafkaException e) {
-      throw new CallFailure(
-          503,
-          "Stopped after " + sent + " records: " + e.getMessage() + ". Run it again to continue");
+      throw explain(e);
     }
   }
 
-  /// The group has offsets and no members.
-  private ConsumerGroupMetadata group() {
-    try (Consumer<byte[], byte[]> consumer =
-        clients.consumer(Map.of("group.id", letters.group()))) {
+  /// The producer reports a refusal as the cause of a later failure.
+  private CallFailure explain(KafkaException failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof TransactionalIdAuthorizationException) {
+        return CallFailure.forbidden("Write on the transactional id " + letters.group());
+      }
+      if (cause instanceof GroupAuthorizationException) {
+        return letters.lacksGroupAcl();
+      }
+      if (cause instanceof TopicAuthorizationException denied) {
+        return CallFailure.forbidden(
+            "Write on the topic " + String.join(", ", denied.unauthorizedTopics()));
+      }
+    }
+    return new CallFailure(
+        503,
+        "Stopped after "
+            + sent
+            + " records: "
+            + failure.getMessage()
+            + ". Run it again to continue");
+  }
+
+  /// The groups have offsets and no members.
+  private ConsumerGroupMetadata group(String id) {
+    try (Consumer<byte[], byte[]> consumer = clients.consumer(Map.of("group.id", id))) {
       return consumer.groupMetadata();
     }
   }
 
-  /// @return `before` with this step
-  private SentOffsets transaction(
+  private void transaction(
       Producer<byte[], byte[]> producer,
-      ConsumerGroupMetadata group,
       TopicReader reader,
       Survey plan,
       TopicReader.Range step,
-      SentOffsets before)
+      SentLetters stored)
       throws CallFailure, IOException, InterruptedException {
-    SentOffsets after = before.with(letters.beginsAtStart() ? 0 : step.from(), step.until());
+    List<Long> left = new ArrayList<>();
     producer.beginTransaction();
     boolean committed = false;
     long[] count = {0};
@@ -136,18 +155,23 @@ public final class SendBack {
           step,
           Reach.WHOLE,
           record -> {
-            if (letters.include(record, before)) {
+            if (!letters.include(record)) {
+              if (!record.aborted() && !stored.of(step.partition()).contains(record.offset())) {
+                left.add(record.offset());
+              }
+            } else if (!stored.excludes(record)) {
               Origin to = plannedDestination(record, plan);
               producer.send(copy(originals.resolve(record, to.topic()), to));
               count[0]++;
             }
           });
-      producer.sendOffsetsToTransaction(
-          Map.of(new TopicPartition(letters.from(), step.partition()), after.toCommit()), group);
+      stored
+          .add(step, left)
+          .forEach((id, offsets) ->
+              producer.sendOffsetsToTransaction(offsets, groups.computeIfAbsent(id, this::group)));
       producer.commitTransaction();
       committed = true;
       sent += count[0];
-      return after;
     } finally {
       if (!committed) {
         abort(producer);
@@ -206,7 +230,7 @@ public final class SendBack {
     if (known == null) {
       right.require(topic);
       try {
-        known = TopicLayout.of(clients.admin(), topic).partitions();
+        known = TopicLayout.of(clients.admin(), topic, "Write").partitions();
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         throw new CallFailure(503, "Stopped");

@@ -1,56 +1,121 @@
 package io.millrace.admin.records.sendback;
 
-import java.util.Collections;
-import java.util.NavigableMap;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
-/// The offsets of one partition that were sent back. The committed offset ends those from the start
-/// of the log, and its metadata lists later ranges, which a send-back of a time range leaves.
+/// The offsets of one partition that are done: sent back, or without a letter.
 ///
-/// @param ranges the exclusive end by first offset; no two of them touch
-record SentOffsets(NavigableMap<Long, Long> ranges) {
-  static final SentOffsets NONE = new SentOffsets(Collections.emptyNavigableMap());
-  private static final Pattern RANGE = Pattern.compile("(\\d{1,18})-(\\d{1,18})");
+/// They are stored as committed offsets, whose metadata holds 4,096 characters by default:
+///
+/// - The main commit's offset ends those from the start of the log. Its metadata lists later
+///   ranges, and then the numbers of the pages: `7-9,12-13;0:2`.
+/// - A query can leave more ranges than fit there. Those go into pages: bitmaps of [#PAGE_OFFSETS]
+///   offsets, in Base64, each the metadata of a commit in a group of its own. Only listed pages
+///   count, so deleting or resetting the main group forgets everything.
+final class SentOffsets {
+  static final int PAGE_OFFSETS = 20_000;
 
-  static SentOffsets of(OffsetAndMetadata commit) {
-    SentOffsets sent = NONE.with(0, commit.offset());
-    for (Matcher range = RANGE.matcher(commit.metadata()); range.find(); ) {
-      sent = sent.with(Long.parseLong(range.group(1)), Long.parseLong(range.group(2)));
+  private static final int MAX_RANGE_CHARACTERS = 2_000;
+
+  /// So that the metadata of a foreign commit causes no endless requests.
+  private static final int MAX_PAGES = 10_000;
+
+  private final Map<Long, BitSet> pages = new TreeMap<>();
+  private Ranges ranges;
+
+  SentOffsets() {
+    ranges = Ranges.NONE;
+  }
+
+  /// Without its pages.
+  SentOffsets(OffsetAndMetadata main) {
+    ranges = Ranges.parse(main.metadata(), '-').with(0, main.offset());
+  }
+
+  static List<Long> listedPages(OffsetAndMetadata main) {
+    return Ranges.parse(main.metadata(), ':').stream().limit(MAX_PAGES).boxed().toList();
+  }
+
+  /// @return false if another tool has overwritten the page
+  boolean load(long page, OffsetAndMetadata commit) {
+    try {
+      pages.put(page, BitSet.valueOf(Base64.getDecoder().decode(commit.metadata())));
+      return !commit.metadata().isEmpty();
+    } catch (IllegalArgumentException _) {
+      return false;
     }
-    return sent;
   }
 
-  OffsetAndMetadata toCommit() {
-    return new OffsetAndMetadata(
-        next(0),
-        ranges.tailMap(0L, false).entrySet().stream()
-            .map(it -> it.getKey() + "-" + it.getValue())
-            .collect(Collectors.joining(",")));
-  }
-
-  /// The first offset from `offset` on that was not sent.
+  /// No offset from `offset` up to the result is left to send.
   long next(long offset) {
-    var range = ranges.floorEntry(offset);
-    return range == null ? offset : Math.max(offset, range.getValue());
+    return ranges.next(offset);
   }
 
   boolean contains(long offset) {
-    return next(offset) > offset;
+    return ranges.contains(offset)
+        || (pages.get(offset / PAGE_OFFSETS) instanceof BitSet page
+            && page.get((int) (offset % PAGE_OFFSETS)));
   }
 
-  SentOffsets with(long from, long until) {
-    if (from >= until) {
-      return this;
+  /// The letters below this offset have been deleted.
+  void onLogStart(long offset) {
+    ranges = ranges.with(0, offset);
+  }
+
+  /// Adds the offsets from `from` to `until`, except for `left`.
+  ///
+  /// @param left in ascending order
+  /// @return the commits of the pages that have changed, by number
+  Map<Long, OffsetAndMetadata> add(long from, long until, List<Long> left) {
+    Ranges added = Ranges.NONE;
+    long start = from;
+    for (long offset : left) {
+      added = added.with(start, offset);
+      start = offset + 1;
     }
-    var before = ranges.floorEntry(from);
-    long first = before != null && before.getValue() >= from ? before.getKey() : from;
-    var merged = new TreeMap<>(ranges);
-    merged.subMap(first, true, until, true).clear();
-    merged.put(first, next(until));
-    return new SentOffsets(merged);
+    added = added.with(start, until);
+
+    Ranges merged = ranges;
+    for (var range : added.ends().entrySet()) {
+      merged = merged.with(range.getKey(), range.getValue());
+    }
+    Map<Long, BitSet> changed = new TreeMap<>();
+    if (text(merged).length() <= Math.max(MAX_RANGE_CHARACTERS, text(ranges).length())) {
+      ranges = merged;
+    } else {
+      for (long offset : added.stream().filter(it -> !contains(it)).toArray()) {
+        BitSet page = pages.computeIfAbsent(offset / PAGE_OFFSETS, _ -> new BitSet());
+        page.set((int) (offset % PAGE_OFFSETS));
+        changed.put(offset / PAGE_OFFSETS, page);
+      }
+    }
+    pages
+        .entrySet()
+        .removeIf(it ->
+            next(it.getKey() * PAGE_OFFSETS)
+                >= it.getKey() * PAGE_OFFSETS + it.getValue().length());
+    Map<Long, OffsetAndMetadata> commits = new TreeMap<>();
+    changed.forEach((number, page) ->
+        commits.put(
+            number,
+            new OffsetAndMetadata(until, Base64.getEncoder().encodeToString(page.toByteArray()))));
+    return commits;
+  }
+
+  OffsetAndMetadata mainCommit() {
+    Ranges listed = Ranges.NONE;
+    for (long page : pages.keySet()) {
+      listed = listed.with(page, page + 1);
+    }
+    return new OffsetAndMetadata(
+        next(0), text(ranges) + (pages.isEmpty() ? "" : ";" + listed.format(':')));
+  }
+
+  private static String text(Ranges ranges) {
+    return new Ranges(ranges.ends().tailMap(0L, false)).format('-');
   }
 }

@@ -39,9 +39,9 @@ public record Survey(
   public static Survey of(
       DeadLetters letters, Admin admin, TopicReader reader, BooleanSupplier proceed)
       throws CallFailure, IOException, InterruptedException {
-    Map<Integer, SentOffsets> sent = letters.sent(admin);
+    SentLetters sent = SentLetters.read(admin, letters);
     Map<Integer, TopicReader.Range> open = letters.open(reader, sent);
-    boolean resumes = sent.keySet().containsAll(open.keySet());
+    boolean resumes = letters.again() || sent.knowsAll(open.keySet());
     Map<Route, Long> counts = new TreeMap<>(Route.ORDER);
     long[] homeless = {0};
     int steps = 0;
@@ -56,8 +56,7 @@ public record Survey(
             step,
             letters.reach(),
             record -> {
-              if (letters.include(
-                  record, sent.getOrDefault(record.partition(), SentOffsets.NONE))) {
+              if (!sent.excludes(record) && letters.include(record)) {
                 Route route = letters.route(record);
                 if (route == null) {
                   homeless[0]++;
@@ -77,7 +76,7 @@ public record Survey(
         ? Optional.empty()
         : Optional.of(
             "No progress is stored for some of these records. They are repeated if they were sent"
-                + " with another query, or longer ago than offsets.retention.minutes");
+                + " longer ago than offsets.retention.minutes");
   }
 
   public long total() {
