@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Exclusive;
 import io.millrace.acceptance.harness.Millrace;
 import io.millrace.acceptance.harness.OnlyMillrace;
@@ -44,5 +45,20 @@ class DemoTest {
       assertThat(account.path(harm).asLong(-1)).as(harm).isZero();
     }
     assertThat(Files.readString(page)).contains("<svg", "is frozen.", " 0 lost");
+  }
+
+  @Test
+  void aSignalLeavesNeitherBrokersNorTheirFolder() {
+    try (Program.Running demo = Millrace.command("demo").within(PATIENCE).start()) {
+      Await.untilTrue("the brokers are ready", () -> demo.err().contains("order-events has"));
+      List<ProcessHandle> brokers = demo.handle().children().toList();
+
+      Program.Ended ended = demo.terminate().awaitEnd(PATIENCE);
+
+      assertThat(brokers).hasSizeGreaterThanOrEqualTo(3).noneMatch(ProcessHandle::isAlive);
+      String folder = ended.err().replaceFirst("(?s).*three brokers in (\\S+)\\.\n.*", "$1");
+      assertThat(folder).contains("millrace-demo").doesNotContain("\n");
+      assertThat(Path.of(folder)).doesNotExist();
+    }
   }
 }
