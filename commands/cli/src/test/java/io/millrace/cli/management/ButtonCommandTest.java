@@ -258,7 +258,7 @@ class ButtonCommandTest {
       textBlock =
           """
           `empty-topic`,`name`:`__consumer_offsets` | internal topic
-          `create-topic`,`name`:`x`,`replicas`:65537 | out of range
+          `create-topic`,`name`:`x`,`replicas`:65537 | takes a whole number
           `set-broker`,`broker`:`9`,`key`:`a` | does not exist
           `set-broker`,`broker`:`1`,`key`:`node.id`,`value`:`5` | dynamically
           `add-user`,`user`:`x` | A password has
