@@ -153,7 +153,7 @@ final class SendBackPlanner implements Planner {
     }
     for (Route route : survey.counts().keySet()) {
       try {
-        TopicLayout.of(reading.clients().admin(), route.destination());
+        TopicLayout.of(reading.clients().admin(), route.destination(), "Write");
       } catch (CallFailure e) {
         return e.getMessage();
       }

@@ -72,7 +72,7 @@ record SendPlanner(Reading reading) implements Planner {
       throw CallFailure.badRequest("Name a topic");
     }
     Reading.requireWrite(visitor, topic);
-    int partitions = TopicLayout.of(reading.clients().admin(), topic).partitions();
+    int partitions = TopicLayout.of(reading.clients().admin(), topic, "Write").partitions();
     String from = from(wish);
     StoredRecord before = from == null ? null : load(visitor, from, at(wish), topic);
     var edit = new RecordEdit(before, reading.view(from == null ? topic : from));
