@@ -190,6 +190,7 @@ class RightsTableTest {
       assertThat(ask(node, routes, "no-read", restore.replace("}", ",\"as\":\"mine\"}")).status)
           .isEqualTo(403);
       assertThat(ask(node, routes, "no-write", restore).status).isEqualTo(403);
+      assertThat(ask(node, routes, "no-delete", restore).status).isEqualTo(403);
       assertThat(ask(node, routes, "no-read", purge).status).isEqualTo(200);
       assertThat(ask(node, routes, "no-delete", purge).status).isEqualTo(403);
     }

@@ -85,6 +85,7 @@ record RestoreHandler(
     String name = found.entry().name();
     String target = Objects.requireNonNullElse(request.as(), name);
     context.require(AclOperation.READ, ResourceType.TOPIC, name);
+    RemovalRights.require(context, found);
     context.require(AclOperation.WRITE, ResourceType.TOPIC, target);
     if (!context.may(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
       context.require(AclOperation.CREATE, ResourceType.TOPIC, target);
@@ -178,6 +179,7 @@ record RestoreHandler(
   private RestorePlan planGroup(
       OperationContext context, Survey.Found found, Restore request, boolean replaces) {
     context.require(AclOperation.READ, ResourceType.GROUP, found.entry().name());
+    RemovalRights.require(context, found);
     MetadataImage image = broker.quorum().image();
     var byId = GroupRestore.decide(context, found, image, false);
     boolean byName =
