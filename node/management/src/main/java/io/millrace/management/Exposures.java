@@ -34,7 +34,6 @@ import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 /// loopback addresses has none.
 public final class Exposures {
   private static final String AUTHORIZER = "authorizer.class.name";
-  private static final String REAUTH = "connections.max.reauth.ms";
   private static final String JWKS = "sasl.oauthbearer.jwks.endpoint.url";
   private static final String TIER_KEY_FILE = "tier.encryption.key.file";
   private static final String TIER_ENCRYPTION_REQUIRED = "tier.encryption.required";
@@ -102,9 +101,6 @@ public final class Exposures {
       add(
           listener + " receives " + mechanism + " credentials without TLS",
           "use SASL_SSL, then change the credentials: see docs/secure/cluster.md#secure-a-running-cluster");
-    }
-    if (mechanism.startsWith("SCRAM") && ofMechanism(settings, mechanism, REAUTH).equals("0")) {
-      add("removed users stay connected to " + listener, "set " + REAUTH + "=3600000 and restart");
     }
     String keys = ofMechanism(settings, mechanism, JWKS).toLowerCase(Locale.ROOT);
     if (bearer && keys.startsWith("http:") && !Hosts.isLoopbackUrl(keys)) {

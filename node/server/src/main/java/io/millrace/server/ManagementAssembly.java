@@ -1,5 +1,8 @@
 package io.millrace.server;
 
+import org.jspecify.annotations.Nullable;
+import io.millrace.runtime.Invariant;
+import io.millrace.management.credential.RemovedCredentials;
 import io.millrace.admin.api.OpenApi;
 import io.millrace.admin.change.ChangePlan;
 import io.millrace.admin.credential.CredentialOperations;
@@ -115,6 +118,7 @@ final class ManagementAssembly {
   private final Reviewer reviewer;
   private final ChangeSender sender;
   private final List<Runnable> onClose = new ArrayList<>();
+  private @Nullable RemovedCredentials removals;
 
   ManagementAssembly(
       World world,
@@ -212,6 +216,7 @@ final class ManagementAssembly {
         new NodeFanOut(
             fanOut(NodeFanOut.TIMEOUT_MS), controllers, quorum, world.loops().getFirst());
     var tokens = new DerivedTokens(configs.node(), apis, local, nodes);
+    removals = new RemovedCredentials(local, tokens);
     var rows = new MetadataRows(quorum.controllerChannel(), loop);
     var revoke = new RevokeHandler(configs.node(), rows, local, nodes, tokens);
     OperationRegistry registry = dispatcher.registry();
@@ -221,6 +226,11 @@ final class ManagementAssembly {
       registry.change(CredentialOperations.REVOKE, revoke);
       registry.change(CredentialOperations.DISCONNECT, new DisconnectHandler(local, nodes, tokens));
     }
+  }
+
+  /// After [#registerCredentials].
+  RemovedCredentials removals() {
+    return Invariant.present(removals, "credential operations");
   }
 
   ApiTable aroundController(ApiTable table) {

@@ -216,7 +216,10 @@ public final class NodeAssembly {
           security.userFollower(
               config.roles().controller() ? quorumNode.controllerHost().delegationTokens() : null,
               onFault);
-      assemble(identity, logs, quorumNode, peers, List.of(revocations, users), rights, onReady);
+      ImageListener removals =
+          (delta, image, manifest) -> management().removals().onImage(delta, image, manifest);
+      List<ImageListener> credentials = List.of(revocations, users, removals);
+      assemble(identity, logs, quorumNode, peers, credentials, rights, onReady);
       serveManagement(quorumNode, peers, observed, watch, revocations);
       shutdown =
           new NodeShutdown(

@@ -1,5 +1,6 @@
 package io.millrace.cli.user;
 
+import io.millrace.admin.text.ShellCommand;
 import io.millrace.admin.acl.UserChange;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.toolkit.CommandFailure;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "password",
     description = {
       "Change a user's password for all of the user's mechanisms.",
-      "Open connections remain until their session expires (connections.max.reauth.ms)."
+      "Open connections stay. To close them, remove the user and add it again."
     })
 final class UserPassword extends AdminCommand {
   @Parameters(paramLabel = "USER", description = "The name.")
@@ -52,6 +53,10 @@ final class UserPassword extends AdminCommand {
               "user", name, "mechanisms", Users.mechanisms(credentials), "result", "changed"));
     } else {
       console.line("password of " + name + " changed");
+      console.note(
+          "Its open connections stay. If the former password has leaked, close them: "
+              + new ShellCommand("user remove", user).flag("--disconnect").flag("--execute")
+              + ", and add the user again.");
     }
     return ExitCode.OK;
   }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     name = "remove",
     description = {
       "Delete a user's credentials. Prints the plan; --execute applies it.",
-      "Without --disconnect, open connections remain until their session expires (connections.max.reauth.ms).",
+      "The brokers close the user's connections, and expire its delegation tokens.",
       "The user's ACLs remain: see millrace acl remove."
     })
 final class UserRemove extends AdminCommand {
@@ -41,7 +41,7 @@ final class UserRemove extends AdminCommand {
   @Option(
       names = "--disconnect",
       description =
-          "Also close the user's connections, and expire its delegation tokens. Works for a removed user too.")
+          "Wait until each node has closed the user's connections, including those between brokers. Works for a removed user too.")
   boolean disconnect;
 
   @Mixin AcceptOption accept = new AcceptOption();
@@ -108,7 +108,7 @@ final class UserRemove extends AdminCommand {
               + (disconnect ? ", with its connections and delegation tokens" : ""));
       if (!disconnect) {
         console.note(
-            "Its open connections keep working until their session expires (connections.max.reauth.ms), and so do its delegation tokens. To end them now, repeat the command with --disconnect.");
+            "Brokers since release 0.9 close its connections, and expire its delegation tokens. With --disconnect, each node confirms that.");
       }
       console.note(
           "Any ACLs of this user remain, and apply to a new user with the name: see millrace acl remove.");

@@ -1,5 +1,13 @@
 package io.millrace.cli.cert;
 
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AlterUserScramCredentialsRequest;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.CreateDelegationTokenOptions;
 import static io.millrace.cli.cert.TlsNodes.await;
 import static io.millrace.cli.cert.TlsNodes.responds;
 import static io.millrace.cli.cert.TlsNodes.serial;
@@ -100,7 +108,7 @@ class RevocationTest {
     }
     String id = token.tokenInfo().tokenId();
     SSLContext tls = cluster.context(admin);
-    await(() -> !cluster.node(3).view().image().delegationTokens().isEmpty());
+    await(() -> cluster.node(3).view().image().delegationTokens().tokens().containsKey(id));
     try (Socket open = cluster.logIn(tls, 3, id, token.hmacAsBase64String(), true)) {
       assertThat(responds(open)).isTrue();
 
@@ -153,21 +161,72 @@ class RevocationTest {
   }
 
   @Test
-  void aRemovedUserStaysConnectedUnlessTheCommandDisconnectsIt() throws Exception {
-    succeed("user add alice");
-    succeed("user add bob");
+  void aRemovalClosesTheUsersConnectionsAndANewPasswordDoesNot() throws Exception {
     SSLContext tls = cluster.context(admin);
-    await(() -> cluster.node(2).view().image().scram().mechanisms().toString().contains("bob"));
+    addUsers("alice", "bob");
     try (Socket alice = cluster.logIn(tls, 2, "alice", "secret", false);
         Socket bob = cluster.logIn(tls, 2, "bob", "secret", false)) {
-      assertThat(succeed("user remove alice --execute").err())
-          .contains("keep working", "--disconnect");
+      assertThat(succeed("user password bob").err())
+          .contains("millrace user remove bob --disconnect --execute");
       assertThat(responds(alice)).isTrue();
 
-      succeed("user remove alice --disconnect --execute");
+      succeed("user remove alice --execute");
 
       await(() -> !responds(alice));
       assertThat(responds(bob)).isTrue();
+      succeed("user remove alice --disconnect --execute");
+    }
+  }
+
+  @Test
+  void aRemovalByAnotherToolAlsoEndsTheUsersTokens() throws Exception {
+    SSLContext tls = cluster.context(admin);
+    addUsers("carol");
+    Map<String, Object> settings = new HashMap<>(cluster.client(admin));
+    settings.put("bootstrap.servers", "127.0.0.1:" + cluster.port(3, "SSL"));
+    try (Admin tool = Admin.create(settings)) {
+      var owner = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "carol");
+      var options = new CreateDelegationTokenOptions().owner(owner);
+      DelegationToken token = tool.createDelegationToken(options).delegationToken().get();
+      String id = token.tokenInfo().tokenId();
+      await(() -> cluster.node(2).view().image().delegationTokens().tokens().containsKey(id));
+      try (Socket carol = cluster.logIn(tls, 2, "carol", "secret", false);
+          Socket job = cluster.logIn(tls, 2, id, token.hmacAsBase64String(), true)) {
+        assertThat(responds(carol) && responds(job)).isTrue();
+
+        var deletion = new UserScramCredentialDeletion("carol", ScramMechanism.SCRAM_SHA_512);
+        tool.alterUserScramCredentials(List.of(deletion)).all().get();
+
+        await(() -> !responds(carol) && !responds(job));
+      }
+      assertThat(cluster.logIn(tls, 2, id, token.hmacAsBase64String(), true).isClosed()).isTrue();
+    }
+  }
+
+  @Test
+  void aUserThatRemovesItselfGetsTheResponse() throws Exception {
+    addUsers("dave");
+    succeed("acl allow dave alter cluster");
+    await(() -> cluster.node(2).view().image().acls().acls().toString().contains("dave"));
+    try (Socket dave = cluster.logIn(cluster.context(admin), 2, "dave", "secret", false)) {
+      var deletion =
+          new ScramCredentialDeletion()
+              .setName("dave")
+              .setMechanism(ScramMechanism.SCRAM_SHA_512.type());
+      var request = new AlterUserScramCredentialsRequestData().setDeletions(List.of(deletion));
+
+      var response =
+          TlsNodes.send(dave, new AlterUserScramCredentialsRequest.Builder(request).build());
+
+      assertThat(response.errorCounts()).containsOnlyKeys(Errors.NONE);
+      await(() -> !responds(dave));
+    }
+  }
+
+  private static void addUsers(String... names) throws Exception {
+    for (String name : names) {
+      succeed("user add " + name);
+      await(() -> cluster.node(2).view().image().scram().mechanisms().toString().contains(name));
     }
   }
 

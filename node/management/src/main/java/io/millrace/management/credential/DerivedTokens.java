@@ -1,5 +1,6 @@
 package io.millrace.management.credential;
 
+import org.apache.kafka.image.MetadataImage;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.config.NodeConfig;
 import io.millrace.management.LocalApis;
@@ -28,11 +29,11 @@ public record DerivedTokens(
     NodeConfig config, LocalApis apis, LocalCredentials local, NodeFanOut nodes) {
 
   List<String> ids(Set<String> users) {
-    return of(users).stream().map(TokenInformation::tokenId).toList();
+    return of(users, local.image().get()).stream().map(TokenInformation::tokenId).toList();
   }
 
-  private List<TokenInformation> of(Set<String> users) {
-    return local.image().get().delegationTokens().tokens().values().stream()
+  private static List<TokenInformation> of(Set<String> users, MetadataImage image) {
+    return image.delegationTokens().tokens().values().stream()
         .map(DelegationTokenData::tokenInformation)
         .filter(token ->
             users.stream()
@@ -46,19 +47,28 @@ public record DerivedTokens(
   ///
   /// @return why a node has not closed them, by node id
   CompletionStage<Map<Integer, String>> expire(Caller caller, Set<String> users) {
+    return expireUnconfirmed(caller, users, local.image().get())
+        .thenCompose(ids ->
+            ids.isEmpty()
+                ? CompletableFuture.completedFuture(Map.<Integer, String>of())
+                : nodes
+                    .collect(LocalCredentials.DISCONNECT, new ScramNames(ids), local::disconnect)
+                    .<Map<Integer, String>>thenApply(ClusterReport::unavailable));
+  }
+
+  /// Asks the controller to expire the users' tokens in this image.
+  ///
+  /// @return their ids
+  CompletionStage<List<String>> expireUnconfirmed(
+      Caller caller, Set<String> users, MetadataImage image) {
     var secrets =
         new DelegationTokenManager(
             new DelegationTokenManagerConfigs(config.values()),
             new DelegationTokenCache(List.of()));
-    List<TokenInformation> tokens = secrets.isEnabled() ? of(users) : List.of();
-    if (tokens.isEmpty()) {
-      return CompletableFuture.completedFuture(Map.of());
-    }
+    List<TokenInformation> tokens = secrets.isEnabled() ? of(users, image) : List.of();
     var expired = tokens.stream().map(it -> expire(caller, secrets.getDelegationToken(it)));
-    var names = new ScramNames(tokens.stream().map(TokenInformation::tokenId).toList());
     return CompletableFuture.allOf(expired.toArray(CompletableFuture<?>[]::new))
-        .thenCompose(_ -> nodes.collect(LocalCredentials.DISCONNECT, names, local::disconnect))
-        .thenApply(ClusterReport::unavailable);
+        .thenApply(_ -> tokens.stream().map(TokenInformation::tokenId).toList());
   }
 
   /// The controller accepts only a token's owner or renewers. A failure shows as a token that the

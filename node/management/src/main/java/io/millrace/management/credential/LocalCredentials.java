@@ -80,7 +80,7 @@ public record LocalCredentials(
   /// Waits until the credentials are gone here, because the clients reconnect at once.
   CompletionStage<Boolean> disconnect(ScramNames removed) {
     return await(
-            () -> removed.names.stream().noneMatch(this::exists),
+            () -> removed.names.stream().noneMatch(it -> exists(image.get(), it)),
             "it still has the credentials",
             POLLS)
         .thenApply(done -> {
@@ -89,8 +89,7 @@ public record LocalCredentials(
         });
   }
 
-  private boolean exists(String name) {
-    MetadataImage now = image.get();
+  static boolean exists(MetadataImage now, String name) {
     return now.delegationTokens().tokens().containsKey(name)
         || now.scram().mechanisms().values().stream().anyMatch(users -> users.containsKey(name));
   }

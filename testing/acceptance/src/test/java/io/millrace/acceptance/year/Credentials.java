@@ -27,7 +27,7 @@ final class Credentials {
   static void removeUser(Site site, Runbook runbook) {
     site.primary.runWithInput("leaked", "user add alice");
     Clients alice = site.primary.withPassword("alice", "leaked");
-    withdraw(site, alice, () -> runbook.run("user remove"));
+    withdraw(site, alice, () -> runbook.run("user remove alice --disconnect"));
   }
 
   /// The applications get a new key, and their former one is revoked.

@@ -1,5 +1,6 @@
 package io.millrace.network.request.connection;
 
+import org.apache.kafka.common.network.ListenerName;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.RebootstrapRule;
 import io.millrace.network.request.Request;
@@ -141,11 +142,22 @@ public final class RequestPath implements NodeContext.Loops {
 
   /// Closes the connections of these SCRAM users and delegation tokens. Any thread.
   public void disconnect(Set<String> scramNames) {
+    forEachConnection(connection -> closeIfUsed(connection, scramNames));
+  }
+
+  /// As [#disconnect], but the connections of nodes to this listener stay.
+  public void disconnectExceptNodes(Set<String> scramNames, ListenerName interBroker) {
     forEachConnection(connection -> {
-      if (connection.sasl() instanceof SaslSession sasl && sasl.usesAny(scramNames)) {
-        connection.closeUnauthenticated("the user or delegation token was removed");
+      if (!connection.isNode() || !connection.listener().name().equals(interBroker)) {
+        closeIfUsed(connection, scramNames);
       }
     });
+  }
+
+  private static void closeIfUsed(WireConnection connection, Set<String> scramNames) {
+    if (connection.sasl() instanceof SaslSession sasl && sasl.usesAny(scramNames)) {
+      connection.closeUnauthenticated("the user or delegation token was removed");
+    }
   }
 
   /// Passes the certificate chain of each connected client to `visitor`, on all loops at once, and

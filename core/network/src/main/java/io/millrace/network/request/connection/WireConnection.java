@@ -472,14 +472,14 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
   }
 
   /// The client's credentials are no longer valid, so no further request is handled. A pending
-  /// management change may be the cause, and still gets its response.
+  /// change of the credentials may be the cause, and still gets its response.
   void closeUnauthenticated(String reason) {
     if (refused(reason)) {
       context.warn(LOG, "closing {}: {}", id, reason);
     }
-    if (state == State.RECEIVING
-        && api == ApiKeys.INCREMENTAL_ALTER_CONFIGS
-        && !responses.isEmpty()) {
+    boolean mayBeCause =
+        api == ApiKeys.INCREMENTAL_ALTER_CONFIGS || api == ApiKeys.ALTER_USER_SCRAM_CREDENTIALS;
+    if (state == State.RECEIVING && mayBeCause && !responses.isEmpty()) {
       transitionTo(State.CLOSING);
     } else if (state != State.CLOSING) {
       close();
