@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.server.balancer.InternalTopicReplicas;
 import io.millrace.admin.change.Usage;
 import io.millrace.config.ConfigView;
 import io.millrace.config.EffectiveConfig;
@@ -211,6 +212,7 @@ final class BrokerAssembly {
         new DescribeLogDirsHandler(
             partitions, authorization, () -> configs.current().cordonedLogDirs(), world.disk());
     features.add(new DiskReporter(context, logDirs::describeAll));
+    features.add(new InternalTopicReplicas(context, configs));
     features.addAll(extensions);
     directories.table().cordon(cordoned(configs.current()));
     configs.addListener((_, now) -> {

@@ -4,8 +4,8 @@ import io.millrace.log.config.SystemTopics;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.internals.Topic;
 
-/// Finds internal topics with fewer replicas than the cluster could give them. Such a topic is
-/// created with the brokers that exist at the time, and does not grow with the cluster.
+/// Finds internal topics with fewer replicas than the cluster could give them. Brokers add the
+/// missing replicas by themselves, unless a setting asks for fewer or the cluster has two brokers.
 public final class InternalTopicHealth {
 
   private static final int RECOMMENDED_REPLICAS = 3;

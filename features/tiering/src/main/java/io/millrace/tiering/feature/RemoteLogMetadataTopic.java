@@ -20,7 +20,7 @@ final class RemoteLogMetadataTopic implements InternalTopic {
   @Override
   public CreatableTopic creatable(AbstractConfig values, int brokers) {
     CatalogTopic wanted = CatalogTopic.of(values);
-    short replicas = wanted.replicasAmong(brokers);
+    short replicas = wanted.replicas().orElse(InternalTopic.defaultReplicas(values, brokers));
     CreatableTopic topic =
         new CreatableTopic()
             .setName(name())

@@ -1,5 +1,8 @@
 package io.millrace.server.api;
 
+import java.util.stream.Stream;
+import java.util.List;
+import io.millrace.spi.InternalTopic;
 import io.millrace.config.EffectiveConfig;
 import io.millrace.config.builtin.Features;
 import java.util.Map;
@@ -10,26 +13,35 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfigCollection;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
-import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.server.config.ReplicationConfigs;
 import org.apache.kafka.server.config.ServerLogConfigs;
 
 /// How topics that nobody described are made: the coordinators' own, and those that a client merely
 /// named.
 ///
-/// Where the replication factor of an internal topic is not set, it is 3, or as many brokers as
-/// there are; Kafka would refuse to create it on fewer than 3 instead. A set value is obeyed.
+/// An internal topic without a set replication factor gets [InternalTopic#defaultReplicas]; Kafka
+/// would refuse to create it on fewer than 3 brokers instead. A set value is obeyed.
 public final class InternalTopics {
 
-  private static final short WANTED_REPLICAS = 3;
+  /// The topics of the coordinators and the features.
+  public static final List<String> NAMES =
+      Stream.concat(
+              Stream.of(
+                  Topic.GROUP_METADATA_TOPIC_NAME,
+                  Topic.TRANSACTION_STATE_TOPIC_NAME,
+                  Topic.SHARE_GROUP_STATE_TOPIC_NAME),
+              Features.ALL.stream()
+                  .flatMap(feature -> feature.internalTopics().stream())
+                  .map(InternalTopic::name))
+          .toList();
 
   private InternalTopics() {}
 
-  /// What to ask the controller for to have `name`.
-  public static CreatableTopic creatable(String name, EffectiveConfig config, MetadataImage image) {
+  /// What to ask the controller for to have `name`, in a cluster with this number of brokers.
+  public static CreatableTopic creatable(String name, EffectiveConfig config, int brokers) {
     return switch (name) {
       case Topic.GROUP_METADATA_TOPIC_NAME ->
-          coordinatorTopic(name, "offsets.topic", config, image)
+          coordinatorTopic(name, "offsets.topic", config, brokers)
               .setConfigs(
                   configs(
                       Map.of(
@@ -39,19 +51,19 @@ public final class InternalTopics {
                           "producer",
                           TopicConfig.SEGMENT_BYTES_CONFIG,
                           text(config, "offsets.topic.segment.bytes"))));
-      case Topic.TRANSACTION_STATE_TOPIC_NAME -> transactionState(config, image);
-      case Topic.SHARE_GROUP_STATE_TOPIC_NAME -> shareGroupState(config, image);
+      case Topic.TRANSACTION_STATE_TOPIC_NAME -> transactionState(config, brokers);
+      case Topic.SHARE_GROUP_STATE_TOPIC_NAME -> shareGroupState(config, brokers);
       default ->
           Features.internalTopic(name)
-              .map(topic -> topic.creatable(config.values(), image.cluster().brokers().size()))
+              .map(topic -> topic.creatable(config.values(), brokers))
               .orElseGet(() -> ordinary(name, config));
     };
   }
 
-  private static CreatableTopic transactionState(EffectiveConfig config, MetadataImage image) {
+  private static CreatableTopic transactionState(EffectiveConfig config, int brokers) {
     CreatableTopic topic =
         coordinatorTopic(
-            Topic.TRANSACTION_STATE_TOPIC_NAME, "transaction.state.log", config, image);
+            Topic.TRANSACTION_STATE_TOPIC_NAME, "transaction.state.log", config, brokers);
     return topic.setConfigs(
         configs(
             Map.of(
@@ -67,10 +79,10 @@ public final class InternalTopics {
                 text(config, "transaction.state.log.segment.bytes"))));
   }
 
-  private static CreatableTopic shareGroupState(EffectiveConfig config, MetadataImage image) {
+  private static CreatableTopic shareGroupState(EffectiveConfig config, int brokers) {
     CreatableTopic topic =
         coordinatorTopic(
-            Topic.SHARE_GROUP_STATE_TOPIC_NAME, "share.coordinator.state.topic", config, image);
+            Topic.SHARE_GROUP_STATE_TOPIC_NAME, "share.coordinator.state.topic", config, brokers);
     return topic.setConfigs(
         configs(
             Map.of(
@@ -105,19 +117,17 @@ public final class InternalTopics {
   }
 
   private static CreatableTopic coordinatorTopic(
-      String name, String prefix, EffectiveConfig config, MetadataImage image) {
+      String name, String prefix, EffectiveConfig config, int brokers) {
     return new CreatableTopic()
         .setName(name)
         .setNumPartitions(config.values().getInt(prefix + ".num.partitions"))
-        .setReplicationFactor(replicationFactor(prefix + ".replication.factor", config, image));
+        .setReplicationFactor(replicationFactor(prefix + ".replication.factor", config, brokers));
   }
 
-  private static short replicationFactor(String key, EffectiveConfig config, MetadataImage image) {
-    if (config.values().originals().containsKey(key)) {
-      return config.values().getShort(key);
-    }
-    int registered = image.cluster().brokers().size();
-    return (short) Math.max(1, Math.min(WANTED_REPLICAS, registered));
+  private static short replicationFactor(String key, EffectiveConfig config, int brokers) {
+    return config.values().originals().containsKey(key)
+        ? config.values().getShort(key)
+        : InternalTopic.defaultReplicas(config.values(), brokers);
   }
 
   /// An unset minimum never asks for more replicas than the topic has.

@@ -65,7 +65,8 @@ public final class TopicCreation {
       }
       answers.put(name, Errors.UNKNOWN_TOPIC_OR_PARTITION);
       if (possible && wanted.size() < MOST_AT_ONCE && begin(name)) {
-        wanted.mustAdd(InternalTopics.creatable(name, configs.current(), cluster.image()));
+        int brokers = cluster.image().cluster().brokers().size();
+        wanted.mustAdd(InternalTopics.creatable(name, configs.current(), brokers));
       }
     }
     if (!wanted.isEmpty()) {
@@ -126,7 +127,13 @@ public final class TopicCreation {
 
   private static void report(CreateTopicsResponseData.CreatableTopicResult result) {
     Errors error = Errors.forCode(result.errorCode());
-    if (error != Errors.NONE && error != Errors.TOPIC_ALREADY_EXISTS) {
+    if (error == Errors.INVALID_REPLICATION_FACTOR
+        && InternalTopics.NAMES.contains(result.name())) {
+      LOG.warn(
+          "Topic {} not created: {} Start more brokers, or lower default.replication.factor or the topic's own replication factor setting.",
+          result.name(),
+          result.errorMessage());
+    } else if (error != Errors.NONE && error != Errors.TOPIC_ALREADY_EXISTS) {
       LOG.warn("Topic {} not created: {} {}", result.name(), error, result.errorMessage());
     }
   }

@@ -3,6 +3,9 @@
 /// The planners `RepairPlan`, `BalancePlan` and `LeaderPlanner` are pure functions of the metadata
 /// and the brokers' disk usage. [io.millrace.server.balancer.BalancerExecutor] collects their
 /// inputs, and submits their results as ordinary reassignments and elections.
+///
+/// Brokers run [io.millrace.server.balancer.InternalTopicReplicas], which adds the replicas that
+/// internal topics lack.
 @NullMarked
 package io.millrace.server.balancer;
 

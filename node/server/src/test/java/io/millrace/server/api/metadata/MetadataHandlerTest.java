@@ -158,6 +158,16 @@ class MetadataHandlerTest {
   }
 
   @Test
+  void internalTopicsWaitForTheBrokersOfTheDefaultReplicationFactor() {
+    TestCluster starting =
+        cluster(Map.of("default.replication.factor", "3"), Authorization.ALLOW_ALL);
+
+    ask(starting, 13, topics("__consumer_offsets"));
+
+    assertThat(starting.controller.asked).containsExactly("create __consumer_offsets x50 rf3");
+  }
+
+  @Test
   void hidesTopicsFromThoseWhoMayNotSeeThem() {
     TestCluster guarded =
         cluster(Map.of(), Rights.of((operation, _, _) -> operation != AclOperation.DESCRIBE));
