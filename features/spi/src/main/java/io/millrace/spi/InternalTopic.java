@@ -1,9 +1,9 @@
 package io.millrace.spi;
 
-import org.apache.kafka.server.config.ReplicationConfigs;
 import java.util.Optional;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.server.config.ReplicationConfigs;
 
 /// A topic in which a feature stores its state.
 public interface InternalTopic {

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.server.balancer.InternalTopicReplicas;
 import io.millrace.admin.change.Usage;
 import io.millrace.config.ConfigView;
 import io.millrace.config.EffectiveConfig;
@@ -32,6 +31,7 @@ import io.millrace.security.ClientListener;
 import io.millrace.server.api.ClientClusterView;
 import io.millrace.server.api.data.DescribeLogDirsHandler;
 import io.millrace.server.balancer.DiskReporter;
+import io.millrace.server.balancer.InternalTopicReplicas;
 import io.millrace.server.clock.ClockCheck;
 import io.millrace.server.disk.DiskSupervisor;
 import io.millrace.server.rejoin.Rejoin;

@@ -1,8 +1,5 @@
 package io.millrace.server;
 
-import org.jspecify.annotations.Nullable;
-import io.millrace.runtime.Invariant;
-import io.millrace.management.credential.RemovedCredentials;
 import io.millrace.admin.api.OpenApi;
 import io.millrace.admin.change.ChangePlan;
 import io.millrace.admin.credential.CredentialOperations;
@@ -47,6 +44,7 @@ import io.millrace.management.credential.DerivedTokens;
 import io.millrace.management.credential.DisconnectHandler;
 import io.millrace.management.credential.LocalCredentials;
 import io.millrace.management.credential.NodeFanOut;
+import io.millrace.management.credential.RemovedCredentials;
 import io.millrace.management.credential.RevokeHandler;
 import io.millrace.management.hot.HotPartitions;
 import io.millrace.management.hot.HotTopicsAlias;
@@ -71,6 +69,7 @@ import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.session.FetchSessions;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.Invariant;
 import io.millrace.runtime.World;
 import io.millrace.runtime.metrics.MetricSource;
 import io.millrace.security.Authorization;
@@ -91,6 +90,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.image.MetadataImage;
+import org.jspecify.annotations.Nullable;
 
 /// Assembles a broker's management API and registers the built-in operations.
 final class ManagementAssembly {

@@ -53,6 +53,9 @@ final class ConfigurationCheck {
     directories.add(config.metadataLogDir());
     boolean usable = directories.stream().allMatch(directory -> obstacle(directory) == null);
     if (usable) {
+      if (choices.knownData != null) {
+        choices.knownData.check(config, format);
+      }
       FirstStart first = choices.firstStart;
       checkDirectories(config, first == null ? format : first.check(config, format));
     }

@@ -63,9 +63,17 @@ public final class FirstStart {
   /// Null if the configuration file has none beside it.
   static @Nullable FirstStart beside(Path config) {
     Path file = config.resolveSibling(FILE);
-    return Files.exists(file)
-        ? new FirstStart(file, List.of(SERVICE_STATE, DataHome.resolve("state")))
-        : null;
+    return Files.exists(file) ? new FirstStart(file, stateDirs()) : null;
+  }
+
+  /// Where this host may have markers.
+  static List<Path> stateDirs() {
+    return List.of(SERVICE_STATE, DataHome.resolve("state"));
+  }
+
+  /// The one that gets new markers.
+  static Path writable(List<Path> stateDirs) {
+    return stateDirs.stream().filter(Files::isWritable).findFirst().orElse(stateDirs.getLast());
   }
 
   /// The file's content.
@@ -151,7 +159,7 @@ public final class FirstStart {
   }
 
   private Path stateDir() {
-    return stateDirs.stream().filter(Files::isWritable).findFirst().orElse(stateDirs.getLast());
+    return writable(stateDirs);
   }
 
   private Path marker(Path stateDir, NodeConfig config) {

@@ -52,6 +52,7 @@ public final class FormatChoices implements PlainStart.Options {
   List<String> users = new ArrayList<>();
 
   @Nullable FirstStart firstStart;
+  @Nullable KnownData knownData;
 
   private List<ScramUser> environmentUsers = List.of();
 

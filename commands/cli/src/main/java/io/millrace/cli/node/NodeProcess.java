@@ -120,7 +120,14 @@ final class NodeProcess {
       FirstStart first = format.firstStart;
       FormatOptions options =
           first == null ? format.options() : first.options(config, format.options());
+      KnownData known = format.knownData;
+      if (known != null) {
+        known.check(config, options);
+      }
       Node node = Node.start(config, options, List.of(exports, jmx));
+      if (known != null) {
+        known.record(config);
+      }
       if (first != null) {
         first.record(config);
       }

@@ -25,8 +25,9 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = {
       "Run a node from a Kafka-style properties file, in the foreground, until SIGTERM.",
-      "A standalone node formats an empty data directory. Other nodes need --cluster-id,",
-      "or the first-start.properties of `millrace cluster init` beside the file."
+      "A standalone node formats an empty data directory, unless its data may be on a disk that",
+      "is not mounted. Other nodes need --cluster-id, or the first-start.properties of",
+      "`millrace cluster init` beside the file."
     })
 public final class StartCommand implements Callable<Integer>, PlainStart.Options {
 
@@ -97,6 +98,10 @@ public final class StartCommand implements Callable<Integer>, PlainStart.Options
     List<String> advice = applyOverrides(properties);
     advice.addAll(SecretAdvice.on(fileWithSecrets, properties, assignments));
     format.firstStart = config == null ? null : FirstStart.beside(config);
+    // A container's own files do not outlast it, and its volumes are mounted before it starts.
+    if (format.firstStart == null && !fromEnvironment) {
+      format.knownData = new KnownData(FirstStart.stateDirs());
+    }
     if (check) {
       advice.forEach(log::warn);
       return ConfigurationCheck.run(console, properties, format);

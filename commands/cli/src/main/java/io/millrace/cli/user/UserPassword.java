@@ -1,7 +1,7 @@
 package io.millrace.cli.user;
 
-import io.millrace.admin.text.ShellCommand;
 import io.millrace.admin.acl.UserChange;
+import io.millrace.admin.text.ShellCommand;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;

@@ -68,14 +68,20 @@ public record UserChange(
       case PASSWORD ->
           new Plan(
               "Change the password of " + user,
-              rows(mechanisms, "new password", "Open connections stay. To close them, delete the user and add it again."),
+              rows(
+                  mechanisms,
+                  "new password",
+                  "Open connections stay. To close them, delete the user and add it again."),
               command(kind),
               null,
               missing);
       case REMOVE ->
           new Plan(
               "Delete user " + user,
-              rows(mechanisms, "deleted", "The user's connections close, and its tokens expire. Its ACLs and quotas stay."),
+              rows(
+                  mechanisms,
+                  "deleted",
+                  "The user's connections close, and its tokens expire. Its ACLs and quotas stay."),
               command(kind),
               user,
               missing);

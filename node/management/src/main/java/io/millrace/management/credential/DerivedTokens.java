@@ -1,6 +1,5 @@
 package io.millrace.management.credential;
 
-import org.apache.kafka.image.MetadataImage;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.config.NodeConfig;
 import io.millrace.management.LocalApis;
@@ -19,6 +18,7 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.apache.kafka.common.security.token.delegation.TokenInformation;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.DelegationTokenData;
 import org.apache.kafka.security.DelegationTokenManager;
 import org.apache.kafka.server.config.DelegationTokenManagerConfigs;

@@ -42,9 +42,11 @@ public record RemovedCredentials(LocalCredentials local, DerivedTokens tokens)
     local.path().disconnectExceptNodes(names, interBroker());
     // Each broker asks, so that the failure of one leaves no token.
     if (!users.isEmpty() && tokens.config().roles().broker()) {
-      local.loop().execute(() -> {
-        var _ = tokens.expireUnconfirmed(thisNode(), users, image);
-      });
+      local
+          .loop()
+          .execute(() -> {
+            var _ = tokens.expireUnconfirmed(thisNode(), users, image);
+          });
     }
   }
 

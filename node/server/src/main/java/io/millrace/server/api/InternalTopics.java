@@ -1,12 +1,12 @@
 package io.millrace.server.api;
 
-import java.util.stream.Stream;
-import java.util.List;
-import io.millrace.spi.InternalTopic;
 import io.millrace.config.EffectiveConfig;
 import io.millrace.config.builtin.Features;
+import io.millrace.spi.InternalTopic;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;

@@ -44,7 +44,8 @@ final class InternalTopicPlan {
   static Optional<Step> next(MetadataImage image, EffectiveConfig config, int nodeId) {
     return InternalTopics.NAMES.stream()
         .flatMap(name -> Optional.ofNullable(image.topics().getTopic(name)).stream())
-        .filter(it -> it.partitions().get(0) instanceof PartitionRegistration first && first.leader == nodeId)
+        .filter(it ->
+            it.partitions().get(0) instanceof PartitionRegistration first && first.leader == nodeId)
         .flatMap(topic -> next(image, config, topic).stream())
         .findFirst();
   }
@@ -52,7 +53,10 @@ final class InternalTopicPlan {
   private static Optional<Step> next(
       MetadataImage image, EffectiveConfig config, TopicImage topic) {
     int brokers =
-        (int) image.cluster().brokers().values().stream().filter(InternalTopicPlan::isAssignable).count();
+        (int)
+            image.cluster().brokers().values().stream()
+                .filter(InternalTopicPlan::isAssignable)
+                .count();
     // A second broker often replaces the first, which could not be drained of a second replica.
     CreatableTopic wanted =
         InternalTopics.creatable(

@@ -1,6 +1,5 @@
 package io.millrace.network.request.connection;
 
-import org.apache.kafka.common.network.ListenerName;
 import io.millrace.network.quota.ClientQuotas;
 import io.millrace.network.request.RebootstrapRule;
 import io.millrace.network.request.Request;
@@ -28,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.network.ListenerName;
 
 /// All connections of a node, on all its loops, and the operations on them. Makes the
 /// [ConnectionHandler]s that listeners hand to the network.
