@@ -269,6 +269,11 @@ public final class SimulatedCluster {
     properties.put("transaction.state.log.min.isr", minInSync);
     properties.put("transaction.state.log.num.partitions", "3");
     properties.put("share.coordinator.state.topic.num.partitions", "3");
+    // Otherwise these would grow onto the brokers that a scene or an incident adds.
+    properties.put("share.coordinator.state.topic.replication.factor", replicas);
+    if (more.containsKey("tier.store")) {
+      properties.put("rlmm.config.remote.log.metadata.topic.replication.factor", replicas);
+    }
     if (!scenario.hasDefaultTimers()) {
       properties.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
       properties.put("log.cleaner.backoff.ms", id == scenario.slowCleaner() ? "25000" : "300");

@@ -191,6 +191,8 @@ public final class LostFileScenes {
             "1048576",
             "log.initial.task.delay.ms",
             "0",
+            "rlmm.config.remote.log.metadata.topic.replication.factor",
+            "3",
             "rlmm.config.remote.log.metadata.topic.min.isr",
             "1"));
     var clusters = new LinkedClusters(2, 1, settings, "east");

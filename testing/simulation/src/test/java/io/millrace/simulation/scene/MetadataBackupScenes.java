@@ -169,6 +169,7 @@ public final class MetadataBackupScenes {
   public static void remoteRecordsSurviveABackupFromBeforeTheTiering() {
     var bucket = new Bucket(_ -> {});
     var settings = new TreeMap<>(TieredWork.SETTINGS);
+    settings.put("rlmm.config.remote.log.metadata.topic.replication.factor", "3");
     // Virtual disks and their backups are on the heap.
     settings.put("log.journal.bytes", "1048576");
     var clusters = new LinkedClusters(2, 1, settings, "east");
