@@ -86,6 +86,10 @@ final class KnownData {
     Path stateDir = FirstStart.writable(stateDirs);
     Path marker = marker(stateDir, directory);
     try {
+      // The service's home is its log directory, in which Kafka tolerates no other folder.
+      if (config.logDirs().stream().anyMatch(it -> stateDir.startsWith(it.toAbsolutePath()))) {
+        throw new IOException("it is in a log directory; create " + stateDirs.getFirst());
+      }
       if (MetaPropertiesFile.read(LocalFiles.disk(), directory) instanceof MetaPropertiesFile it) {
         String text = text(it.clusterId(), directory);
         if (!Files.exists(marker) || !Files.readString(marker).equals(text)) {

@@ -87,6 +87,13 @@ class KnownDataTest {
     check();
   }
 
+  @Test
+  void noMarkerIsWrittenToALogDirectory() {
+    new KnownData(List.of(data.resolve(".local/state"))).record(config);
+
+    assertThat(data.resolve(".local")).doesNotExist();
+  }
+
   private void check() {
     known.check(config, FormatOptions.NONE);
   }
