@@ -3,7 +3,6 @@ package io.millrace.spi;
 import java.util.Optional;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.server.config.ReplicationConfigs;
 
 /// A topic in which a feature stores its state.
 public interface InternalTopic {
@@ -16,8 +15,7 @@ public interface InternalTopic {
   static short defaultReplicas(AbstractConfig values, int brokers) {
     return (short)
         Math.max(
-            values.getInt(ReplicationConfigs.DEFAULT_REPLICATION_FACTOR_CONFIG),
-            Math.clamp(brokers, 1, USUAL_REPLICAS));
+            values.getInt("default.replication.factor"), Math.clamp(brokers, 1, USUAL_REPLICAS));
   }
 
   String name();
