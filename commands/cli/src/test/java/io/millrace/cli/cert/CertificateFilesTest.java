@@ -210,6 +210,15 @@ class CertificateFilesTest {
           .contains("Nodes [" + id + "] authenticate", "--accept loses-access");
     }
     assertThat(succeed("user list")).contains("node1", "node2");
+
+    // Without that consent, the replication continues.
+    succeed("topic create orders -p 1 -r 2 -c min.insync.replicas=2");
+    succeed("produce orders");
+    succeed("user remove node1 --execute");
+    succeed("user remove node2 --execute");
+    await(() -> cluster.node(1).view().image().scram().mechanisms().isEmpty());
+    await(() -> cluster.node(2).view().image().scram().mechanisms().isEmpty());
+    succeed("produce orders");
   }
 
   /// Any change of the broker's settings makes it read its files.
