@@ -176,7 +176,7 @@ class ButtonCommandTest {
         "`allow`:false,`operation`:`READ`,`type`:`TOPIC`,`name`:`wide`",
         "`allow`:true,`operation`:`READ`,`type`:`TOPIC`,`name`:`wide`,`host`:`10.0.0.7`",
         "`allow`:true,`operation`:`READ`,`type`:`TOPIC`,`name`:`wide`,`pattern`:`prefixed`",
-        "`allow`:true,`operation`:`READ`,`type`:`GROUP`,`name`:`@@a b*`",
+        "`allow`:true,`operation`:`READ`,`type`:`GROUP`,`name`:`@@a* b`",
         "`allow`:true,`operation`:`ALTER_CONFIGS`,`type`:`CLUSTER`"
       })
   void aclsLeaveSimilarOnesAlone(String rule) throws Exception {
