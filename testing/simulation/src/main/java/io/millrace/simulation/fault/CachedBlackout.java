@@ -39,7 +39,7 @@ final class CachedBlackout extends TopicIncident {
     steps.create(topic, PARTITIONS);
     steps.configure(topic, Map.of(WriteCaching.SETTING, "true"));
     steps.run(() -> load.startTransactions(clientMachine(), cluster.bootstrap()));
-    steps.await("a commit", () -> load.clients().committedTransactions() > 0);
+    steps.await("a commit", load::hasCommitted);
     steps.pause(0, 2);
     steps.await("recovery from other faults", context.isCalm());
     steps.run(this::cutPower);

@@ -6,7 +6,6 @@ import io.millrace.runtime.World;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.reader.LogTail;
-import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.model.ClusterView;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.program.ClientKind;
@@ -42,8 +41,8 @@ public final class TopicLoad {
     model.faults.add(Topology.ORIGIN, faults);
   }
 
-  public ClientHistory clients() {
-    return model.clients;
+  public boolean hasCommitted() {
+    return model.clients.committedTransactions() > 0;
   }
 
   public Application startProducer(World machine, List<String> bootstrap) {
