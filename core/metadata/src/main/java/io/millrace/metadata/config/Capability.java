@@ -41,7 +41,7 @@ public enum Capability {
   }
 
   /// The first capability of the oldest release that may share a cluster with this one.
-  static final Capability OLDEST_PEER = DISK_REPORTS;
+  public static final Capability OLDEST_PEER = DISK_REPORTS;
 
   private static final String PREFIX = "millrace.";
 
@@ -77,12 +77,12 @@ public enum Capability {
 
   /// Whether a node with these supported features runs a release before that of [#OLDEST_PEER].
   /// Releases without any capability pass for Apache Kafka.
-  static boolean isTooOld(Set<String> features) {
+  public static boolean isTooOld(Set<String> features) {
     return !features.contains(OLDEST_PEER.feature)
         && features.stream().anyMatch(name -> name.startsWith(PREFIX));
   }
 
-  String firstRelease() {
+  public String firstRelease() {
     return firstRelease;
   }
 

@@ -1,6 +1,6 @@
-package io.millrace.metadata.config;
+package io.millrace.metadata.image;
 
-import io.millrace.metadata.image.ImageListener;
+import io.millrace.metadata.config.Capability;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Timer;
 import java.time.Duration;

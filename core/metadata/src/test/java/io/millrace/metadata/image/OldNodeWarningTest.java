@@ -1,9 +1,9 @@
-package io.millrace.metadata.config;
+package io.millrace.metadata.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import io.millrace.metadata.image.TestImages;
+import io.millrace.metadata.config.Capability;
 import io.millrace.runtime.EventLoop;
 import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
