@@ -169,6 +169,14 @@ class ButtonCommandTest {
         () -> run("millrace config describe broker " + id));
   }
 
+  @Test
+  void anAclWhoseLiteralNameEndsInAnAsteriskIsDeleted() throws Exception {
+    assertSameEffect(
+        "`kind`:`delete-acl`,`user`:`User:bob`,`allow`:true,`operation`:`READ`,`type`:`GROUP`,`name`:`a*`",
+        () -> run("millrace acl allow bob read group 'a*' --literal"),
+        () -> Set.copyOf(node.image().acls().acls().values()));
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
