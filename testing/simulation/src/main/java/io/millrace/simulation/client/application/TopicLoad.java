@@ -6,6 +6,7 @@ import io.millrace.runtime.World;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.reader.LogTail;
+import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.model.ClusterView;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.program.ClientKind;
@@ -39,6 +40,10 @@ public final class TopicLoad {
     var all = new Program.SharedTopic(topic, Integer.MAX_VALUE);
     this.model = new Model(Program.of("", List.of(all), List.of(client)), nanos);
     model.faults.add(Topology.ORIGIN, faults);
+  }
+
+  public ClientHistory clients() {
+    return model.clients;
   }
 
   public boolean hasCommitted() {
