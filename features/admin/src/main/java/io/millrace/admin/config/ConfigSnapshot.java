@@ -1,6 +1,7 @@
 package io.millrace.admin.config;
 
 import io.millrace.admin.client.Futures;
+import io.millrace.admin.text.Secrets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
@@ -69,9 +70,7 @@ public record ConfigSnapshot(ConfigResource resource, Config own, Config broker)
 
   public boolean isSensitive(String key) {
     ConfigEntry entry = definitions().get(key);
-    return entry == null
-        ? key.matches(".*(password|secret|jaas.config|keystore.key).*")
-        : entry.isSensitive();
+    return entry == null ? Secrets.has(key) : entry.isSensitive();
   }
 
   /// The value that is set on the resource itself; null if there is none, or if it is sensitive.

@@ -136,7 +136,7 @@ final class RestorePlanner {
                   .configMapForResource(new ConfigResource(setting.type(), setting.resource()))
                   .get(setting.key()),
               it ->
-                  setting.encrypted() == Secrets.has(setting.key())
+                  (setting.encrypted() || !Secrets.has(setting.key()))
                       && secrets.value(setting).equals(Optional.of(it)));
       case BackupItem.Topic topic ->
           compare(

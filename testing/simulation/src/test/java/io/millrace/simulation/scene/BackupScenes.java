@@ -1,5 +1,6 @@
 package io.millrace.simulation.scene;
 
+import io.millrace.metadata.config.QueueSettings;
 import static io.millrace.simulation.link.LinkedClusters.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -63,6 +64,10 @@ public final class BackupScenes {
         .source
         .set(ConfigResource.Type.BROKER, "", "change.consent.required", "true")
         .maybeThrow();
+    scene
+        .source
+        .set(ConfigResource.Type.GROUP, "workers", QueueSettings.COPY_HEADERS, "true")
+        .maybeThrow();
     Backup backup = scene.backUp();
 
     restore(scene.west, backup, item -> !(item instanceof BackupItem.Offset));
@@ -74,7 +79,7 @@ public final class BackupScenes {
     assertThat(scene.target.shareStart("workers")).isZero();
     assertThat(scene.west.read(RecoveryOperations.BACKUP, new NoParameters()).contents().settings())
         .isEqualTo(backup.contents().settings())
-        .anyMatch(it -> it.resource().equals("workers"));
+        .anyMatch(it -> it.resource().equals("workers") && it.key().equals(QueueSettings.COPY_HEADERS));
   }
 
   public static void aRestoreAddsMissingItemsAndChangesNoOthers() {
