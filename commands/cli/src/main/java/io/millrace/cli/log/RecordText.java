@@ -15,7 +15,6 @@ import org.apache.kafka.common.message.LeaderChangeMessage;
 import org.apache.kafka.common.message.SnapshotFooterRecord;
 import org.apache.kafka.common.message.SnapshotHeaderRecord;
 import org.apache.kafka.common.message.VotersRecord;
-import org.apache.kafka.common.metadata.MetadataJsonConverters;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -34,8 +33,11 @@ enum RecordText {
   USER {
     @Override
     void describeData(Map<String, Object> row, Record record) {
-      row.put("key", utf8(Utils.toNullableArray(record.key())));
-      row.put("value", utf8(Utils.toNullableArray(record.value())));
+      if (MetadataSecrets.mayBeIn(record)) {
+        METADATA.describeData(row, record);
+      } else {
+        describeBytes(row, record);
+      }
     }
   },
 
@@ -48,8 +50,7 @@ enum RecordText {
               new ByteBufferAccessor(record.value()), record.valueSize());
       row.put("type", message.message().getClass().getSimpleName());
       row.put("version", (int) message.version());
-      row.put(
-          "record", plain(MetadataJsonConverters.writeJson(message.message(), message.version())));
+      row.put("record", plain(MetadataSecrets.jsonWithout(message)));
     }
   },
 
@@ -79,11 +80,12 @@ enum RecordText {
   /// Follows the topic in the name of a partition's folder, also of a renamed one.
   private static final String FOLDER_SUFFIX = "-\\d+(\\.\\w+-[a-z]+)?";
 
-  /// How the records of this file are read, by the name of its directory.
+  /// How the records of this file are read, by its name and that of its directory.
   static RecordText of(Path file) {
-    Path directory = file.toAbsolutePath().getParent();
+    Path directory = file.toAbsolutePath().normalize().getParent();
     String partition = directory == null ? "" : String.valueOf(directory.getFileName());
-    if (partition.matches("__cluster_metadata" + FOLDER_SUFFIX)) {
+    if (partition.matches("__cluster_metadata" + FOLDER_SUFFIX)
+        || file.toString().endsWith(".checkpoint")) {
       return METADATA;
     }
     return partition.matches("__consumer_offsets" + FOLDER_SUFFIX) ? GROUPS : USER;
@@ -92,7 +94,8 @@ enum RecordText {
   /// Adds what a data record says to `row`.
   abstract void describeData(Map<String, Object> row, Record record);
 
-  /// Adds what the record says to `row`. What cannot be decoded is shown as bytes.
+  /// Adds what the record says to `row`. What cannot be decoded is shown as bytes, unless it is
+  /// metadata, which may hold a secret.
   void describe(Map<String, Object> row, boolean control, Record record) {
     try {
       if (control) {
@@ -102,8 +105,15 @@ enum RecordText {
       }
     } catch (RuntimeException e) {
       row.put("undecodable", String.valueOf(e.getMessage()));
-      USER.describeData(row, record);
+      if (control || this != METADATA) {
+        describeBytes(row, record);
+      }
     }
+  }
+
+  private static void describeBytes(Map<String, Object> row, Record record) {
+    row.put("key", utf8(Utils.toNullableArray(record.key())));
+    row.put("value", utf8(Utils.toNullableArray(record.value())));
   }
 
   private static void describeControl(Map<String, Object> row, Record record) {

@@ -11,20 +11,29 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.metadata.ConfigRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.common.metadata.UserScramCredentialRecord;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.metadata.MetadataRecordSerde;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DumpTest {
   @TempDir Path directory = Path.of("");
@@ -101,19 +110,44 @@ class DumpTest {
 
   @Test
   void metadataRecordsAreShownByWhatTheyMean() throws IOException {
-    var topic = new ApiMessageAndVersion(new TopicRecord().setName("flights"), (short) 0);
-    var cache = new ObjectSerializationCache();
-    ByteBuffer value = ByteBuffer.allocate(MetadataRecordSerde.INSTANCE.recordSize(topic, cache));
-    MetadataRecordSerde.INSTANCE.write(topic, cache, new ByteBufferAccessor(value));
-    Path file =
-        write(
-            "__cluster_metadata-0",
-            MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value.array())));
+    Path file = write("__cluster_metadata-0", metadata(new TopicRecord().setName("flights")));
 
     Map<?, ?> row = rows(CommandRun.of("log", "dump", "-r", "--json", file.toString())).get(1);
 
     assertThat(row.get("type")).isEqualTo("TopicRecord");
     assertThat((Map<?, ?>) row.get("record")).extracting("name").isEqualTo("flights");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"__cluster_metadata-0", "__cluster_metadata-0/before-recovery-1", "copy"})
+  void theSecretsOfTheMetadataLogAreHiddenInAnyFolder(String folder) throws IOException {
+    byte[] secret = Utils.utf8("sesame");
+    var user = new UserScramCredentialRecord().setName("alice").setIterations(4096);
+    Path file =
+        write(
+            folder,
+            metadata(
+                user.setSalt(secret).setStoredKey(secret).setServerKey(secret),
+                setting("listener.name.clients.ssl.key.password", "sesame"),
+                setting("link.remote.eu.sasl.jaas.config", "sesame"),
+                setting("com.example.licence", "sesame"),
+                setting("sasl.oauthbearer.jwks.endpoint.url", "https://me:sesame@example.com"),
+                setting("log.retention.ms", "7654321"),
+                setting("balancer.mode", "repair")));
+
+    assertThat(CommandRun.of("log", "dump", "-r", file.toString()).out())
+        .contains("alice", "ssl.key.password", "7654321", "repair")
+        .doesNotContain(
+            "sesame", Base64.getEncoder().encodeToString(secret), HexFormat.of().formatHex(secret));
+  }
+
+  @Test
+  void metadataThatCannotBeDecodedIsNotPrinted() throws IOException {
+    Path file = write("__cluster_metadata-0", records(0, "sesame"));
+
+    assertThat(CommandRun.of("log", "dump", "-r", file.toString()).out())
+        .contains("undecodable")
+        .doesNotContain("sesame");
   }
 
   @Test
@@ -140,6 +174,25 @@ class DumpTest {
       bytes.put(batch.buffer().duplicate());
     }
     return Files.write(folder.resolve("00000000000000000000.log"), bytes.array());
+  }
+
+  private static ConfigRecord setting(String key, String value) {
+    return new ConfigRecord()
+        .setResourceType(ConfigResource.Type.BROKER.id())
+        .setName(key)
+        .setValue(value);
+  }
+
+  private static MemoryRecords metadata(ApiMessage... messages) {
+    List<SimpleRecord> records = new ArrayList<>();
+    for (ApiMessage message : messages) {
+      var record = new ApiMessageAndVersion(message, (short) 0);
+      var cache = new ObjectSerializationCache();
+      var value = ByteBuffer.allocate(MetadataRecordSerde.INSTANCE.recordSize(record, cache));
+      MetadataRecordSerde.INSTANCE.write(record, cache, new ByteBufferAccessor(value));
+      records.add(new SimpleRecord(value.array()));
+    }
+    return MemoryRecords.withRecords(Compression.NONE, records.toArray(SimpleRecord[]::new));
   }
 
   private static MemoryRecords records(long baseOffset, String... values) {
