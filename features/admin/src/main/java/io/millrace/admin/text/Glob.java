@@ -27,11 +27,4 @@ public record Glob(String pattern) {
     }
     return at == pattern.length();
   }
-
-  /// Whether some text that starts with `prefix` matches.
-  public boolean matchesPrefix(String prefix) {
-    int star = pattern.indexOf('*');
-    return pattern.startsWith(prefix)
-        || (star >= 0 && prefix.startsWith(pattern.substring(0, star)));
-  }
 }

@@ -53,6 +53,19 @@ record MaskRule(Glob topic, Part part, Glob name, MaskKind kind) {
     return part == Part.HEADER ? this : new MaskRule(topic, part, new Glob(path), kind);
   }
 
+  /// This rule for its path below any other field, such as the `after` of a change event.
+  MaskRule nested() {
+    return part == Part.HEADER || isForAll()
+        ? this
+        : new MaskRule(topic, part, new Glob("*." + name.pattern()), kind);
+  }
+
+  /// The text with which the name of every matching field ends.
+  String nameEnd() {
+    String path = name.pattern();
+    return path.substring(Math.max(path.lastIndexOf('.'), path.lastIndexOf('*')) + 1);
+  }
+
   boolean isForAll() {
     return name.pattern().isEmpty();
   }

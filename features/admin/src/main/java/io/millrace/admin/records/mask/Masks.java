@@ -23,6 +23,7 @@ public final class Masks {
             .filter(rule -> !rule.isEmpty())
             .map(MaskRule::of)
             .flatMap(rule -> Stream.of(rule, rule.withPlainPath()))
+            .flatMap(rule -> Stream.of(rule, rule.nested()))
             .distinct()
             .toList());
   }

@@ -29,7 +29,7 @@ record PartMask(List<MaskRule> rules) implements Mask {
   @Override
   public @Nullable String insteadOf(String path, @Nullable String text) {
     String name = path.toLowerCase(Locale.ROOT);
-    if (text != null && (name.isEmpty() || mayEmbedMaskedField(name, text))) {
+    if (text != null && (name.isEmpty() || mayEmbedMaskedField(text))) {
       return MaskKind.HIDE.instead(text);
     }
     List<MaskRule> matching = rules.stream().filter(rule -> rule.name().matches(name)).toList();
@@ -39,10 +39,14 @@ record PartMask(List<MaskRule> rules) implements Mask {
     return text == null ? MaskKind.HIDE.instead("") : replacement(matching, text);
   }
 
-  /// Outbox and change-capture records often carry a JSON document in a string.
-  private boolean mayEmbedMaskedField(String path, String text) {
-    return EMBEDDED_JSON.matcher(text).lookingAt()
-        && rules.stream().anyMatch(rule -> rule.name().matchesPrefix(path + "."));
+  /// Outbox and change-capture records often carry a JSON document in a string. An escape could
+  /// spell any name.
+  private boolean mayEmbedMaskedField(String text) {
+    if (!EMBEDDED_JSON.matcher(text).lookingAt()) {
+      return false;
+    }
+    String json = text.toLowerCase(Locale.ROOT);
+    return json.contains("\\") || rules.stream().map(MaskRule::nameEnd).anyMatch(json::contains);
   }
 
   private static String replacement(List<MaskRule> matching, String text) {

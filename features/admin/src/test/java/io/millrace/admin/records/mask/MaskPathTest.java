@@ -28,6 +28,20 @@ class MaskPathTest {
         .isEqualTo("{\"items\":[{\"ssn\":\"••••\",\"n\":2}]}");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"ssn", "$.ssn", "person.ssn"})
+  void aPathMatchesAtAnyDepth(String path) {
+    assertThat(masked(path, "{\"payload\":{\"after\":{\"person\":[{\"SSN\":1,\"lessn\":2}]}}}"))
+        .isEqualTo("{\"payload\":{\"after\":{\"person\":[{\"SSN\":\"••••\",\"lessn\":2}]}}}");
+  }
+
+  @Test
+  void aStringOfJsonIsHiddenOnlyIfItCanHaveTheField() {
+    assertThat(masked("ssn", "{\"after\":{\"doc\":\"{\\\"SSN\\\":123}\"}}")).doesNotContain("123");
+    assertThat(masked("ssn", "{\"doc\":\"{\\\"\\\\u0073sn\\\":123}\"}")).doesNotContain("123");
+    assertThat(masked("ssn", "{\"after\":{\"doc\":\"{\\\"n\\\":123}\"}}")).contains("123");
+  }
+
   @Test
   void aPathStillMatchesLiterally() {
     assertThat(masked("user[pin]", "{\"user[pin]\":1}")).isEqualTo("{\"user[pin]\":\"••••\"}");
