@@ -55,6 +55,11 @@ auth:
   # The keys that nodes accept from each other. They authenticate with the first. Two during a rotation.
   nodeUsers: [millrace]
 
+backup:
+  # A secret whose key backup.keys encrypts the users in backups. Empty, with auth: the chart generates
+  # RELEASE-backup-key. Set it to restore another cluster, and with tools that only render templates.
+  secretName: ""
+
 external:
   enabled: false
   # NodePort or LoadBalancer; each broker gets a service.

@@ -35,3 +35,13 @@ separate={{ .Values.controllers.separate }} protocol={{ include "millrace.protoc
 {{- define "millrace.nodeUsers" -}}
 {{ .Values.auth.nodeUsers | default (list "millrace") | join " " }}
 {{- end }}
+
+{{/* The secret with the key of the users in backups. Empty if the nodes have another key, or no users. */}}
+{{- define "millrace.backupSecret" -}}
+{{- $tiered := or .Values.tiering.store (hasKey .Values.config "tier.store") }}
+{{- $own := or (hasKey .Values.config "backup.key.file") (and $tiered (hasKey .Values.config "tier.encryption.key.file"))
+  (regexMatch "KAFKA_(BACKUP|TIER_ENCRYPTION)_KEY_FILE" (toJson .Values.extraEnv)) }}
+{{- if (.Values.backup).secretName }}{{ .Values.backup.secretName }}
+{{- else if and .Values.auth.secretName (not $own) }}{{ .Release.Name }}-backup-key
+{{- end }}
+{{- end }}

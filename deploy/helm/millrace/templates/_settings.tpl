@@ -36,6 +36,9 @@
     "sasl.enabled.mechanisms" "SCRAM-SHA-512,SCRAM-SHA-256"
     "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer") }}
 {{- end }}
+{{- if include "millrace.backupSecret" . }}
+  {{- $_ := set $managed "backup.key.file" "/mnt/backup-key/backup.keys" }}
+{{- end }}
 {{- with .Values.tiering.store }}
   {{- $_ := set $managed "tier.store" . }}
 {{- end }}

@@ -141,6 +141,9 @@ spec:
             {{- range .Values.extraVolumeMounts }}
             - {{ toJson . }}
             {{- end }}
+            {{- if include "millrace.backupSecret" . }}
+            - {name: millrace-backup-key, mountPath: /mnt/backup-key}
+            {{- end }}
         {{- range .Values.extraContainers }}
         - {{ toJson . }}
         {{- end }}
@@ -158,6 +161,9 @@ spec:
         {{- end }}
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
+        {{- end }}
+        {{- with include "millrace.backupSecret" . }}
+        - {name: millrace-backup-key, secret: {secretName: {{ quote . }}}}
         {{- end }}
   volumeClaimTemplates:
     - apiVersion: v1

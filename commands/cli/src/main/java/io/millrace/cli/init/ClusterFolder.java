@@ -5,6 +5,7 @@ import io.millrace.cli.init.Plan.Node;
 import io.millrace.cli.node.FirstStart;
 import io.millrace.security.ApplicationCas;
 import io.millrace.security.certificate.Certificates;
+import io.millrace.tiering.backup.BackupSettings;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.OwnerFile;
 import io.millrace.toolkit.cert.Authority;
@@ -38,12 +39,14 @@ final class ClusterFolder {
   private final Path planFile;
   private final Path tokenFile;
   private final FolderCas cas;
+  private final BackupKey backupKey;
 
   ClusterFolder(Path directory) {
     this.directory = directory;
     planFile = directory.resolve("plan.json");
     tokenFile = directory.resolve("metrics.token");
     cas = new FolderCas(directory);
+    backupKey = new BackupKey(directory);
   }
 
   FolderCas cas() {
@@ -106,6 +109,9 @@ final class ClusterFolder {
       byte[] token = new byte[TOKEN_BYTES];
       new SecureRandom().nextBytes(token);
       OwnerFile.write(tokenFile, HexFormat.of().formatHex(token) + "\n");
+      if (!BackupKey.isSetIn(plan.brokers().getFirst().settings())) {
+        backupKey.create();
+      }
     }
     store(plan);
   }
@@ -247,10 +253,14 @@ final class ClusterFolder {
     }
     written |= secure && write(folder.resolve("ca.pem"), () -> Pem.text(cas.own()));
     written |= write(folder.resolve(FirstStart.FILE), files::firstStart);
-    written |=
+    boolean newSettings =
         write(
             settings(node),
             () -> files.serverProperties(secure ? Files.readString(tokenFile).strip() : ""));
+    written |= newSettings;
+    if (node.broker() && backupKey.exists()) {
+      written |= completeBackupKey(files, newSettings);
+    }
     if (node.broker() && cas.hasApplicationFile()) {
       written |=
           write(folder.resolve(FolderCas.APPLICATION_FILE), () -> Pem.text(cas.ofApplications()));
@@ -258,6 +268,16 @@ final class ClusterFolder {
           edit(settings(node), Map.of(ApplicationCas.LOCATION, files.applicationCaLocation()));
     }
     return written;
+  }
+
+  /// A setting that the owner has changed or removed stays so.
+  private boolean completeBackupKey(NodeFiles files, boolean newSettings) throws IOException {
+    Path settings = settings(files.node());
+    var copy = new BackupKey(directory.resolve(files.node().host()));
+    if ((newSettings || !copy.exists()) && !BackupKey.isSetIn(NodeProperties.read(settings))) {
+      edit(settings, Map.of(BackupSettings.KEY_FILE, files.backupKeyLocation()));
+    }
+    return backupKey.copyTo(copy);
   }
 
   /// Copies the CAs into the hosts' folders.

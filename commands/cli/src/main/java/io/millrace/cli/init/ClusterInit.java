@@ -356,7 +356,7 @@ public final class ClusterInit implements Callable<Integer> {
             sudo systemctl enable --now millrace
           Then check the cluster from here:
             millrace health --wait 300 %s
-          Keep %s private: you need it to add brokers and to create certificates.\
+          Keep %s private: you need it to add brokers, create certificates and restore backups.\
           """
               .formatted(plan.options().configDir(), clientOptions, directory));
     }

@@ -114,6 +114,10 @@ record NodeFiles(Plan plan, Node node) {
     return replace(plan.options().configDir()) + "/" + FolderCas.APPLICATION_FILE;
   }
 
+  String backupKeyLocation() {
+    return replace(plan.options().configDir()) + "/" + BackupKey.FILE;
+  }
+
   private String replace(String value) {
     return value.replace("{id}", String.valueOf(node.id())).replace("{host}", node.host());
   }

@@ -5,6 +5,7 @@ import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.recovery.Backup;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.cli.client.AdminCommand;
+import io.millrace.cli.command.AcceptOption;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
@@ -22,6 +23,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `millrace backup create`.
@@ -29,7 +31,7 @@ import picocli.CommandLine.Option;
     name = "create",
     description = {
       "Back up topics, settings, ACLs, users, quotas and group offsets, without records.",
-      "Users are included only if the brokers have a key to encrypt them: backup.key.file."
+      "Brokers encrypt the users with backup.key.file. A backup without them needs consent."
     })
 final class BackupCreate extends AdminCommand {
   @Option(
@@ -37,6 +39,8 @@ final class BackupCreate extends AdminCommand {
       paramLabel = "FILE",
       description = "A new file for the backup (default: the cluster's tier store).")
   @Nullable Path file;
+
+  @Mixin AcceptOption accept = new AcceptOption();
 
   BackupCreate(Console console) {
     super(console);
@@ -57,6 +61,7 @@ final class BackupCreate extends AdminCommand {
     Backup backup =
         Failures.await(
             "the backup", management.read(RecoveryOperations.BACKUP, new NoParameters()));
+    accept.require(backup.review());
     String id = backup.id();
     if (file == null) {
       RestoreTarget.allowSlowCall(client.hasTimeout());

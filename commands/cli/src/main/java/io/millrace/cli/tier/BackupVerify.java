@@ -3,6 +3,7 @@ package io.millrace.cli.tier;
 import io.millrace.admin.recovery.Backup;
 import io.millrace.admin.recovery.BackupContents;
 import io.millrace.admin.recovery.BackupItem;
+import io.millrace.cli.command.AcceptOption;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
 import io.millrace.runtime.real.LocalFiles;
@@ -43,6 +44,7 @@ final class BackupVerify implements Callable<Integer> {
 
   @Mixin BackupSource input = new BackupSource();
   @Mixin StoreOptions source = new StoreOptions();
+  @Mixin AcceptOption accept = new AcceptOption();
   @Mixin JsonOption json = new JsonOption();
 
   @Option(
@@ -66,6 +68,9 @@ final class BackupVerify implements Callable<Integer> {
       Backup backup = input.read(store, List::getLast);
       if (backup.offsetsMissing()) {
         problems.add("the group offsets are missing");
+      }
+      if (!backup.review().unaccepted(accept.names()).isEmpty()) {
+        problems.add("users or secret settings are missing; --accept loses-access allows that");
       }
       checkCredentials(backup.contents());
       checkTopics(

@@ -92,7 +92,11 @@ class RevocationTest {
         .anyMatch(it -> it.contains("sign-in") && it.contains("\"certificate\":\"" + serial(file)))
         .anyMatch(it ->
             it.contains("revoke certificate") && it.contains("\"certificate\":\"" + serial(admin)));
-    assertThat(succeed("backup create --file " + cluster.certs.resolveSibling("backup")).out())
+    assertThat(
+            succeed(
+                    "backup create --accept loses-access --file "
+                        + cluster.certs.resolveSibling("backup"))
+                .out())
         .contains("revocations");
     assertThat(cluster.certs.resolveSibling("backup")).content().contains(serial);
   }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.CommandRun;
 import io.millrace.cli.profile.Profiles;
+import io.millrace.tiering.store.objects.KeyRing;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.cert.Facts;
@@ -48,9 +49,13 @@ class ClusterInitTest {
           CommandRun.of("start", "--check", "-c", file(host + "/server.properties").toString());
       assertThat(check.status()).as(check.err()).isZero();
       assertThat(check.out()).doesNotContain("warning");
-      assertThat(file(host).toFile().list())
-          .containsOnly("server.properties", "first-start.properties", "node.pem", "ca.pem");
     }
+    String[] common = {"server.properties", "first-start.properties", "node.pem", "ca.pem"};
+    assertThat(file("127.0.0.2").toFile().list()).containsOnly(common);
+    assertThat(file("127.0.0.1").toFile().list())
+        .contains(common)
+        .contains("backup.keys")
+        .hasSize(5);
     for (Path file : contents().keySet()) {
       if (!file.endsWith("ca.pem")) {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -58,6 +63,30 @@ class ClusterInitTest {
             .isEqualTo("rw-------");
       }
     }
+  }
+
+  @Test
+  void allBrokersShareABackupKeyAndGetThoseThatAreAddedToIt() throws IOException {
+    init("h1");
+    String own = Files.readString(file("backup.keys"));
+    KeyRing.parse(own);
+    String former = "Q".repeat(43) + "=\n";
+    Files.writeString(file("backup.keys"), former);
+
+    init("h2 --add");
+
+    assertThat(settings("h1")).containsEntry("backup.key.file", "/etc/millrace/backup.keys");
+    assertThat(settings("h2")).containsEntry("backup.key.file", "/etc/millrace/backup.keys");
+    assertThat(file("h1/backup.keys")).hasContent(former + own);
+    assertThat(file("h2/backup.keys")).hasContent(former);
+  }
+
+  @Test
+  void aClusterWithItsOwnKeyGetsNoOther() {
+    init("h1 --set backup.key.file=/own.keys");
+
+    assertThat(settings("h1")).containsEntry("backup.key.file", "/own.keys");
+    assertThat(file("backup.keys")).doesNotExist();
   }
 
   @Test

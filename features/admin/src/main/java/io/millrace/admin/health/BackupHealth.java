@@ -2,6 +2,7 @@ package io.millrace.admin.health;
 
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
+import io.millrace.admin.recovery.Backup;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.recovery.RecoveryOperations.BackupStatus;
 import java.util.List;
@@ -22,8 +23,14 @@ public final class BackupHealth {
             Problem.of(
                     ProblemKind.BACKUP_FAILING,
                     "the periodic backup fails: " + broker.getValue().failure(),
-                    "check the tier store and the group coordinators, then run: millrace backup create")
+                    remedy(String.valueOf(broker.getValue().failure())))
                 .at(List.of(broker.getKey())))
         .toList();
+  }
+
+  private static String remedy(String failure) {
+    return failure.contains(Backup.NO_CREDENTIALS)
+        ? "give all brokers a key: see docs/operate/backup.md#credentials"
+        : "check the tier store and the group coordinators, then run: millrace backup create";
   }
 }

@@ -1,6 +1,8 @@
 package io.millrace.admin.recovery;
 
 import io.millrace.admin.api.ApiJson;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
 import io.millrace.runtime.Invariant;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -11,6 +13,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.utils.Utils;
 
@@ -27,6 +30,10 @@ public record Backup(
     BackupContents contents,
     List<String> lacks,
     boolean offsetsMissing) {
+  /// Begins one of [#lacks]. It is stored, so it must not change.
+  public static final String NO_CREDENTIALS =
+      "credentials, because the brokers have no backup.key.file";
+
   private static final String MAGIC = "millrace-backup ";
   private static final String HEADER = MAGIC + "1 ";
   private static final DateTimeFormatter TIME =
@@ -35,6 +42,21 @@ public record Backup(
   /// `TIME-INCARNATION`, so ids sort by time.
   public String id() {
     return TIME.format(Instant.ofEpochMilli(createdMs)) + "-" + incarnationId;
+  }
+
+  /// The one of [#lacks] that names omitted users and secret settings.
+  public Optional<String> missingCredentials() {
+    return lacks.stream().filter(part -> part.startsWith(NO_CREDENTIALS)).findFirst();
+  }
+
+  /// A backup without the cluster's credentials needs consent.
+  public Review review() {
+    return Review.of(
+        missingCredentials().stream()
+            .map(part ->
+                Risk.of(Risk.Kind.LOSES_ACCESS, "backup", "It lacks " + part + ".")
+                    .requiringConsent())
+            .toList());
   }
 
   public static String incarnationOf(String id) {

@@ -116,7 +116,13 @@ public final class Backups {
                     throw Errors.KAFKA_STORAGE_ERROR.exception(
                         Redaction.withoutSecrets(String.valueOf(failure.getMessage())));
                   }
-                  status = new BackupStatus(backup.id(), null);
+                  status =
+                      new BackupStatus(
+                          backup.id(),
+                          backup
+                              .missingCredentials()
+                              .map(_ -> "it lacks " + Backup.NO_CREDENTIALS)
+                              .orElse(null));
                   return null;
                 }));
   }

@@ -165,10 +165,7 @@ record ImageBackup(MetadataImage image, BackupSecrets secrets, Entropy entropy) 
         lacks,
         "records that are not uploaded yet",
         contents.topics().stream().filter(BackupItem.Topic::isTiered).map(BackupItem.Topic::name));
-    addNames(
-        lacks,
-        "credentials, because the brokers have no " + BackupSettings.KEY_FILE,
-        omitted.stream());
+    addNames(lacks, Backup.NO_CREDENTIALS, omitted.stream());
     addNames(
         lacks,
         "cluster links, whose mirrors return as ordinary topics",

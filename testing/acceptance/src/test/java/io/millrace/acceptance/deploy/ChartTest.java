@@ -73,6 +73,24 @@ class ChartTest {
   }
 
   @Test
+  void aClusterWithUsersGetsABackupKeyUnlessItHasOne() throws IOException {
+    String users = "auth: {secretName: users}\n";
+    var resources = render(users);
+
+    byte[] key = resources.get("Secret/kafka-backup-key").at("/data/backup.keys").binaryValue();
+    assertThat(new String(key, StandardCharsets.UTF_8)).matches("[A-Za-z0-9+/]{43}=\n");
+    assertThat(resources.get("ConfigMap/kafka-nodes").toString())
+        .contains("backup.key.file=/mnt/backup-key/backup.keys");
+    assertThat(resources.get("StatefulSet/kafka-broker").toString())
+        .contains("/mnt/backup-key", "kafka-backup-key");
+    assertThat(render(users + "backup: {secretName: former}").toString())
+        .contains("/mnt/backup-key", "former")
+        .doesNotContain("kafka-backup-key");
+    assertThat(render(users + "config: {backup.key.file: /own}").toString())
+        .doesNotContain("backup-key");
+  }
+
+  @Test
   void theDefaultTagIsTheChartsAppVersion() throws IOException {
     JsonNode chart = new YAMLMapper().readTree(CHART.resolve("Chart.yaml").toFile());
     assertThat(template("{}").out())

@@ -1,6 +1,5 @@
 package io.millrace.simulation.scene;
 
-import io.millrace.metadata.config.QueueSettings;
 import static io.millrace.simulation.link.LinkedClusters.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +12,7 @@ import io.millrace.admin.recovery.BackupItem;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.recovery.RecoveryOperations.RestoreRequest;
 import io.millrace.admin.recovery.RecoveryOperations.TierRestoreRequest;
+import io.millrace.metadata.config.QueueSettings;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.cluster.DiskChange;
 import io.millrace.simulation.cluster.SimulatedNode;
@@ -79,7 +79,8 @@ public final class BackupScenes {
     assertThat(scene.target.shareStart("workers")).isZero();
     assertThat(scene.west.read(RecoveryOperations.BACKUP, new NoParameters()).contents().settings())
         .isEqualTo(backup.contents().settings())
-        .anyMatch(it -> it.resource().equals("workers") && it.key().equals(QueueSettings.COPY_HEADERS));
+        .anyMatch(
+            it -> it.resource().equals("workers") && it.key().equals(QueueSettings.COPY_HEADERS));
   }
 
   public static void aRestoreAddsMissingItemsAndChangesNoOthers() {
@@ -172,9 +173,14 @@ public final class BackupScenes {
     assertThat(scene.backUp().encode())
         .contains("have no backup.key.file", "user alice")
         .doesNotContain("hunter2");
+    assertThat(scene.backUp().review().requiredConsent()).containsExactly("loses-access");
+    scene.east.apply(RecoveryOperations.STORE, new NoParameters());
+    assertThat(scene.east.read(RecoveryOperations.STATUS, new NoParameters()).brokers().values())
+        .anyMatch(it -> String.valueOf(it.failure()).contains(Backup.NO_CREDENTIALS));
 
     scene.restartWithKey(scene.east, "A");
     Backup backup = scene.backUp();
+    assertThat(backup.review().requiredConsent()).isEmpty();
     assertThat(backup.encode()).doesNotContain("hunter2");
     assertThat(
             Utils.utf8(
