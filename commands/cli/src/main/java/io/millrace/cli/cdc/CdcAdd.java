@@ -178,7 +178,7 @@ final class CdcAdd extends RestCommand {
     if (!capture.outbox()) {
       capture.tables().forEach(table -> Baseline.of(database, capture, table).store(table, base));
     }
-    Map<String, String> config = options.complete(base, plugin, MissingNode.getInstance());
+    Map<String, String> config = config(running, base, plugin, MissingNode.getInstance());
     JsonNode resumed;
     Runnable undo = database.prepare(capture);
     if (isLocal()) {
@@ -198,7 +198,7 @@ final class CdcAdd extends RestCommand {
       throw e;
     }
     if (!resumed.isEmpty()) {
-      config = options.complete(base, plugin, resumed);
+      config = config(running, base, plugin, resumed);
       SnapshotRequest.onResume(console, running, config, resumed);
       running.reconfigure(config);
     }
@@ -213,6 +213,15 @@ final class CdcAdd extends RestCommand {
           .ifPresent(problem -> console.note("problem: " + problem));
     }
     return status;
+  }
+
+  private Map<String, String> config(
+      RunningCapture running, Map<String, String> base, boolean plugin, JsonNode resumed) {
+    Map<String, String> config = options.complete(base, plugin, resumed);
+    if (options.hasDefaultRetention() && !running.capture().outbox()) {
+      Retention.compactNewTopics(config, running.database(), running.capture());
+    }
+    return config;
   }
 
   /// A worker that writes to the selected cluster.
@@ -254,12 +263,26 @@ final class CdcAdd extends RestCommand {
     Map<String, Object> result = status.toJson();
     result.put("topics", topics);
     if (options.keepForever && !capture.outbox()) {
-      topics.forEach(topic -> Retention.keepExistingTopic(running.admin(), topic));
+      topics.forEach(topic -> Retention.keepExistingTopic(running.admin(), topic, false));
+    } else if (options.hasDefaultRetention() && !capture.outbox() && !position.resume) {
+      removeInheritedLimits(running.admin(), topics);
     }
     List<String> lines = new ArrayList<>(status.lines(false));
     topics.forEach(topic -> lines.add("  topic " + topic));
     Retention.report(() -> Retention.of(running.admin(), capture), result, lines);
     print(result, lines);
     return status.failed() ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  /// The capture already runs, and its user may lack the permission. The report names the limits
+  /// that remain.
+  private void removeInheritedLimits(Admin admin, List<String> topics) {
+    for (String topic : topics) {
+      try {
+        Retention.keepExistingTopic(admin, topic, true);
+      } catch (CommandFailure e) {
+        console.note("warning: the retention limits remain: " + e.getMessage());
+      }
+    }
   }
 }

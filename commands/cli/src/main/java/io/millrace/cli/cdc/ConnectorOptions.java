@@ -26,7 +26,8 @@ final class ConnectorOptions {
 
   @Option(
       names = "--keep-forever",
-      description = "Records never expire, so a new consumer can always rebuild the tables.")
+      description =
+          "Keep every change or event (default for tables: at least each row's latest value).")
   boolean keepForever;
 
   @Option(
@@ -60,10 +61,19 @@ final class ConnectorOptions {
     config.putAll(database.connectorProperties(capture));
     config.put(DatabaseOptions.PASSWORD, url.password());
     config.putAll(overrides());
-    if (keepForever) {
+    if (keepForever || !capture.outbox()) {
       Retention.keepNewTopics(config);
     }
     return config;
+  }
+
+  /// Whether the user has not said how long the topics keep records.
+  boolean hasDefaultRetention() {
+    return !keepForever
+        && overrides().keySet().stream()
+            .noneMatch(key ->
+                key.matches(
+                    "topic\\.creation\\.(groups|.*\\.(cleanup\\.policy|retention\\.\\w+))"));
   }
 
   /// Adds the plug-in and the record format. Only the plug-in records the format in offsets, so the

@@ -3,8 +3,10 @@ package io.millrace.connect.cdc;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.text.ByteCount;
 import io.millrace.admin.text.Durations;
+import io.millrace.cli.cdc.plugin.CaptureKeys;
 import io.millrace.connect.cdc.database.Capture;
 import io.millrace.connect.cdc.database.CaptureSettings;
+import io.millrace.connect.cdc.database.Database;
 import io.millrace.connect.cdc.verify.TopicOffsets;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.client.Failures;
@@ -41,24 +43,63 @@ public record Retention(
   private static final String CREATION = "topic.creation.default.";
   private static final List<String> LIMITS = List.of("retention.ms", "retention.bytes");
 
-  /// Removes the limits of topics that the connector creates, except for its heartbeats.
+  /// A consumer may lag this long, and still gets every change.
+  private static final Duration HISTORY = Duration.ofDays(7);
+
+  /// Removes the limits of topics that the connector creates, except for its heartbeats and those
+  /// that the user has set.
   public static void keepNewTopics(Map<String, String> config) {
-    LIMITS.forEach(limit -> config.put(CREATION + limit, "-1"));
-    config.merge("topic.creation.groups", "heartbeat", (groups, added) -> added + "," + groups);
-    config.put(
-        "topic.creation.heartbeat.include",
-        Pattern.quote(config.getOrDefault("topic.heartbeat.name", "")));
+    LIMITS.forEach(limit -> config.putIfAbsent(CREATION + limit, "-1"));
+    addGroup(config, "heartbeat", Pattern.quote(config.getOrDefault("topic.heartbeat.name", "")));
     config.put(
         "topic.creation.heartbeat.retention.ms", String.valueOf(Duration.ofDays(1).toMillis()));
   }
 
-  public static void keepExistingTopic(Admin admin, String topic) {
-    if (!TopicOffsets.of(admin, topic, OffsetSpec.latest()).isEmpty()) {
-      var changes =
-          LIMITS.stream()
-              .map(limit ->
-                  new AlterConfigOp(new ConfigEntry(limit, "-1"), AlterConfigOp.OpType.SET))
-              .toList();
+  /// Lets compaction remove the former values of rows, in the tables whose last event of a row is
+  /// enough to rebuild it. Needs the plug-in, which gives TRUNCATE a key.
+  public static void compactNewTopics(
+      Map<String, String> config, Database database, Capture capture) {
+    var settings = new CaptureSettings(config);
+    if (!settings.hasPlugin() || settings.reshapedBy().isPresent()) {
+      return;
+    }
+    String topics =
+        capture.tables().stream()
+            .filter(table -> database.hasKey(table, settings) && database.logsWholeRows(table))
+            .map(table -> Pattern.quote(capture.topic(table)))
+            .collect(Collectors.joining(","));
+    if (!topics.isEmpty()) {
+      String group = "topic.creation." + CaptureKeys.COMPACTED_GROUP;
+      addGroup(config, CaptureKeys.COMPACTED_GROUP, topics);
+      config.put(group + ".cleanup.policy", "compact");
+      config.putIfAbsent(
+          group + ".min.compaction.lag.ms",
+          config.getOrDefault(
+              CREATION + "min.compaction.lag.ms", String.valueOf(HISTORY.toMillis())));
+    }
+  }
+
+  private static void addGroup(Map<String, String> config, String name, String topics) {
+    config.merge("topic.creation.groups", name, (groups, added) -> added + "," + groups);
+    config.put("topic.creation." + name + ".include", topics);
+  }
+
+  /// @param inheritedOnly whether the limits that are set on the topic itself stay
+  public static void keepExistingTopic(Admin admin, String topic, boolean inheritedOnly) {
+    if (TopicOffsets.of(admin, topic, OffsetSpec.latest()).isEmpty()) {
+      return;
+    }
+    Config config = actual(admin, topic);
+    var changes =
+        LIMITS.stream()
+            .map(config::get)
+            .filter(limit ->
+                limit.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+                    || !(inheritedOnly || limit.value().equals("-1")))
+            .map(limit ->
+                new AlterConfigOp(new ConfigEntry(limit.name(), "-1"), AlterConfigOp.OpType.SET))
+            .toList();
+    if (!changes.isEmpty()) {
       Failures.await(
           topic,
           admin

@@ -1,15 +1,19 @@
 package io.millrace.acceptance.ecosystem;
 
 import static io.millrace.acceptance.ecosystem.CaptureSite.sql;
+import static io.millrace.acceptance.harness.Clients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -50,7 +54,7 @@ class CdcRepairTest {
         INSERT INTO late SELECT generate_series(10, 59);
         """);
     assertThat(SITE.add(postgres, "parts", "--tables s.* --partitions 3"))
-        .contains("is partitioned", "rebuild each table for 7");
+        .contains("is partitioned", "rebuild each table at any time");
     try (var _ =
         postgres
             .client(
@@ -127,6 +131,49 @@ class CdcRepairTest {
     assertThat(SITE.succeed("cdc verify cut --ignore-columns b.twice")).doesNotContain("twice");
     assertThat(SITE.records("cut.public.b").getFirst().value()).contains("2020-01-02T03:04:05.678");
     SITE.succeed("cdc remove cut --drop-slot");
+  }
+
+  @Test
+  void aNewCaptureKeepsTheLatestValueOfEachRow() throws IOException {
+    sql(
+        postgres,
+        """
+        CREATE SCHEMA k;
+        CREATE TABLE k.whole (id int PRIMARY KEY, body text);
+        CREATE TABLE k.toasted (LIKE k.whole INCLUDING ALL);
+        CREATE TABLE k.existing (LIKE k.whole INCLUDING ALL);
+        CREATE TABLE k.keyless (LIKE k.whole);
+        ALTER TABLE k.whole REPLICA IDENTITY FULL;
+        ALTER TABLE k.keyless REPLICA IDENTITY FULL;
+        INSERT INTO k.toasted VALUES (1);
+        INSERT INTO k.keyless VALUES (1);
+        """);
+    SITE.cluster.succeed("topic create kept.k.existing");
+    assertThat(SITE.add(postgres, "kept", "--tables k.*"))
+        .contains("at any time")
+        .doesNotContain("for 7");
+    SITE.succeed("cdc verify kept --tables k.whole");
+    sql(postgres, "TRUNCATE k.whole; INSERT INTO k.whole VALUES (1)");
+    SITE.succeed("cdc verify kept --tables k.whole");
+
+    assertThat(settings("kept.k.whole"))
+        .containsEntry("cleanup.policy", "compact")
+        .containsEntry("min.compaction.lag.ms", "604800000");
+    for (String table : List.of("toasted", "existing", "keyless")) {
+      assertThat(settings("kept.k." + table))
+          .containsEntry("cleanup.policy", "delete")
+          .containsEntry("retention.ms", "-1");
+    }
+    SITE.succeed("cdc remove kept --drop-slot");
+  }
+
+  private static Map<String, String> settings(String topic) {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    return get(SITE.cluster.clients().admin().describeConfigs(List.of(resource)).all())
+        .get(resource)
+        .entries()
+        .stream()
+        .collect(Collectors.toMap(ConfigEntry::name, it -> String.valueOf(it.value())));
   }
 
   @Test

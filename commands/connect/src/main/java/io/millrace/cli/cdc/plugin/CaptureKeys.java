@@ -23,6 +23,9 @@ public final class CaptureKeys {
   /// The quoted tables of that request, one JSON string per line.
   public static final String SNAPSHOT_TABLES = "millrace.snapshot.tables";
 
+  /// The group of `topic.creation.groups` whose `include` lists the compacted topics, each quoted.
+  public static final String COMPACTED_GROUP = "compacted";
+
   /// Debezium's offset field with the tables that an incremental snapshot has yet to finish.
   public static final String PENDING_TABLES = "incremental_snapshot_collections";
 

@@ -2,6 +2,7 @@ package io.millrace.cli.cdc.plugin;
 
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -28,7 +29,7 @@ final class Truncates {
     int partitions = topics.partitions(event.topic());
     boolean compacted =
         partitions == 0
-            ? config.getOrDefault("topic.creation.default.cleanup.policy", "").contains("compact")
+            ? willBeCompacted(event.topic(), config)
             : topics.isCompacted(event.topic());
     return IntStream.range(0, Math.max(1, partitions))
         .mapToObj(partition ->
@@ -41,5 +42,12 @@ final class Truncates {
                 event.value(),
                 event.timestamp()))
         .toList();
+  }
+
+  private static boolean willBeCompacted(String topic, Map<String, String> config) {
+    return config.getOrDefault("topic.creation.default.cleanup.policy", "").contains("compact")
+        || config
+            .getOrDefault("topic.creation." + CaptureKeys.COMPACTED_GROUP + ".include", "")
+            .contains(Pattern.quote(topic));
   }
 }

@@ -58,6 +58,11 @@ public sealed interface Database extends AutoCloseable permits Postgres, MariaDb
     return columns(table, settings).stream().anyMatch(Column::keyPart);
   }
 
+  /// Whether each event of the table has all columns, also after columns are added.
+  default boolean logsWholeRows(Table table) {
+    return true;
+  }
+
   /// An incremental snapshot stores a key in its offset. An array there fails the task for good.
   default boolean supportsIncrementalSnapshot(Table table, CaptureSettings settings) {
     List<Column> key = columns(table, settings).stream().filter(Column::keyPart).toList();

@@ -74,6 +74,16 @@ public final class Postgres implements Database {
         .toList();
   }
 
+  /// With any other replica identity, an update omits the large values that it does not change. A
+  /// partition does not inherit its table's.
+  @Override
+  public boolean logsWholeRows(Table table) {
+    return sql.row(
+            "SELECT relreplident = 'f' AND relkind = 'r' FROM pg_class WHERE oid = ?::regclass",
+            table.quoted("\""))
+        .flag(0);
+  }
+
   /// Looks for rows that are older than the link to the parent. Without the permission to read
   /// them, tests whether the partition itself is older.
   @Override
