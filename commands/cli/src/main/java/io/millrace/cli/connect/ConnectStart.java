@@ -53,7 +53,8 @@ final class ConnectStart extends WorkerCommand {
   @Option(
       names = "--listener",
       paramLabel = "HOST:PORT",
-      description = "The REST API, without authentication (default: 127.0.0.1:8083).")
+      description =
+          "The REST API, for the user in DIR/secrets/rest-credentials (default: 127.0.0.1:8083).")
   @Nullable String listener;
 
   @Option(
@@ -87,6 +88,7 @@ final class ConnectStart extends WorkerCommand {
       Plugins installed = Plugins.install(console, plugins, home);
       Map<String, String> connection = WorkerProperties.connection(config);
       home.kafkaProperties().write(connection);
+      home.restCredentials().require(overrides);
       var worker =
           ConnectRuntime.start(
               ConnectRuntime.locate(console, runtime),

@@ -68,12 +68,12 @@ public abstract class RestCommand extends WorkerCommand {
   /// Whether the command addresses the worker of [#directory].
   protected final boolean isLocal() throws IOException {
     return url.isEmpty()
-        || directory().running().filter(worker -> worker.url().equals(url)).isPresent();
+        || directory().running().filter(worker -> worker.hasAddress(url)).isPresent();
   }
 
   protected final ConnectClient connect() throws IOException {
     Path tls = tlsFile.isEmpty() ? null : Path.of(tlsFile);
-    if (!url.isEmpty()) {
+    if (!isLocal()) {
       return new ConnectClient(url, tls, timeout());
     }
     var local =
@@ -84,7 +84,15 @@ public abstract class RestCommand extends WorkerCommand {
                     ExitCode.UNREACHABLE,
                     "no Connect worker is running in " + directory().path(),
                     "start one with millrace connect start, or select one with --url http://HOST:8083"));
-    return new ConnectClient(local.url(), tls, timeout());
+    String credentials = directory().restCredentials().read();
+    // Over HTTPS, the user's name of the host may be the only one in the certificate.
+    String address = url.startsWith("https:") ? url : local.url();
+    return new ConnectClient(
+        credentials == null
+            ? address
+            : address.replace("://", "://" + credentials.replace("/", "%2F") + "@"),
+        tls,
+        timeout());
   }
 
   /// @return the exit status

@@ -212,7 +212,8 @@ public final class ConnectClient {
     if (status == 401) {
       throw CommandFailure.failed(
           url() + " requires valid credentials",
-          "set MILLRACE_CONNECT_URL=https://USER:PASSWORD@HOST:PORT");
+          "name the worker's --dir, or set MILLRACE_CONNECT_URL=https://USER:PASSWORD@HOST:PORT;"
+              + " all workers of a group need the same DIR/secrets/rest-credentials");
     }
     JsonNode body;
     try {

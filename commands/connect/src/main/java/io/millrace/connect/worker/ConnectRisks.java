@@ -1,7 +1,6 @@
 package io.millrace.connect.worker;
 
 import io.millrace.admin.plan.Risk;
-import io.millrace.admin.text.Hosts;
 import io.millrace.admin.text.Secrets;
 import java.util.List;
 import java.util.Locale;
@@ -12,10 +11,13 @@ import java.util.stream.Stream;
 public final class ConnectRisks {
   private ConnectRisks() {}
 
-  public static List<Risk> ofWorker(Map<String, String> properties) {
-    if (!properties.getOrDefault("rest.extension.classes", "").isBlank()) {
-      return List.of();
-    }
+  /// Whether the user has set the REST extensions, even to none, or requires certificates.
+  static boolean choosesAuthentication(Map<String, String> properties) {
+    return properties.containsKey(RestCredentials.EXTENSIONS)
+        || listenersWithoutCertificates(properties).findAny().isEmpty();
+  }
+
+  private static Stream<String> listenersWithoutCertificates(Map<String, String> properties) {
     // Connect ignores the unprefixed TLS properties once one has the prefix.
     String prefix = "listeners.https.";
     boolean prefixed = properties.keySet().stream().anyMatch(key -> key.startsWith(prefix));
@@ -23,13 +25,21 @@ public final class ConnectRisks {
         "required".equals(properties.get((prefixed ? prefix : "") + "ssl.client.auth"));
     return Stream.of(properties.getOrDefault("listeners", "").split(","))
         .map(url -> url.strip().toLowerCase(Locale.ROOT))
-        .filter(url -> !Hosts.isLoopbackUrl(url) && !(certificates && url.startsWith("https:")))
+        .filter(url -> !(certificates && url.startsWith("https:")));
+  }
+
+  public static List<Risk> ofWorker(Map<String, String> properties) {
+    if (!(properties.get(RestCredentials.EXTENSIONS) instanceof String extensions)
+        || !extensions.isBlank()) {
+      return List.of();
+    }
+    return listenersWithoutCertificates(properties)
         .map(url ->
             Risk.of(
                 Risk.Kind.EXPOSES_DATA,
                 "listener " + url,
-                "Other hosts can run connectors and read the worker's secrets without authentication."
-                    + " Set rest.extension.classes, or use HTTPS with listeners.https.ssl.client.auth=required."))
+                "Anyone who reaches it can run connectors and read the worker's secrets without authentication."
+                    + " Omit the empty rest.extension.classes, or use HTTPS with listeners.https.ssl.client.auth=required."))
         .toList();
   }
 

@@ -37,6 +37,7 @@ public final class ConnectRuntime {
         console,
         List.of(
             "org.apache.kafka:connect-runtime:" + source,
+            "org.apache.kafka:connect-basic-auth-extension:" + source,
             "org.apache.logging.log4j:log4j-slf4j-impl:2.25.5",
             "org.apache.logging.log4j:log4j-core:2.25.5"));
   }

@@ -16,8 +16,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /// The local files of one worker. Connectors, offsets and states are in Kafka topics.
 ///
@@ -26,10 +29,17 @@ import java.util.Optional;
 /// worker.json    its pid and URL, once it is ready
 /// worker.log     the output of a background worker
 /// plugins/       one link per plug-in; see also CapturePlugin
-/// secrets/       see SecretStore
+/// secrets/       see SecretStore and RestCredentials
 /// ```
 public record WorkerDirectory(Path path) {
-  public record Running(long pid, String url) {}
+  public record Running(long pid, String url) {
+    /// Whether a user's `--url` names this worker.
+    public boolean hasAddress(String address) {
+      String full = address.contains("://") ? address : "http://" + address;
+      String bare = full.replaceFirst("/+$", "");
+      return url.equals(bare) || url.equals(bare.replace("://localhost:", "://127.0.0.1:"));
+    }
+  }
 
   public static Path defaultPath() {
     return DataHome.resolve("connect");
@@ -48,6 +58,10 @@ public record WorkerDirectory(Path path) {
   /// The worker's connection properties, for connectors that create their own Kafka clients.
   public SecretStore kafkaProperties() {
     return new SecretStore(secretsRoot().resolve("kafka"));
+  }
+
+  public RestCredentials restCredentials() {
+    return new RestCredentials(secretsRoot().resolve("rest-credentials"));
   }
 
   Path secretsRoot() {
@@ -78,8 +92,20 @@ public record WorkerDirectory(Path path) {
           "a worker is already running in " + path,
           "stop it with millrace connect stop, or choose another --dir");
     }
+    closeToOthers(secretsRoot());
     Files.deleteIfExists(stateFile());
     return channel;
+  }
+
+  /// The user may have created or copied the directory. One of another owner, such as a mounted
+  /// volume, stays as it is.
+  private void closeToOthers(Path directory) throws IOException {
+    Set<PosixFilePermission> owner = PosixFilePermissions.fromString("rwx------");
+    if (!owner.containsAll(Files.getPosixFilePermissions(directory))
+        && Files.isWritable(directory)
+        && Files.getOwner(directory).equals(Files.getOwner(path.resolve("worker.lock")))) {
+      Files.setPosixFilePermissions(directory, owner);
+    }
   }
 
   public void markReady(String url) throws IOException {

@@ -16,10 +16,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -152,9 +154,15 @@ final class CaptureSite implements AutoCloseable {
 
   void setConnectorClass(String name, String type) throws IOException, InterruptedException {
     String url = JSON.readTree(worker.resolve("worker.json").toFile()).path("url").asText();
+    String credentials = Files.readString(worker.resolve("secrets/rest-credentials")).strip();
     var request =
         HttpRequest.newBuilder(URI.create(url + "/connectors/" + name + "/config"))
             .header("Content-Type", "application/json")
+            .header(
+                "Authorization",
+                "Basic "
+                    + Base64.getEncoder()
+                        .encodeToString(credentials.getBytes(StandardCharsets.UTF_8)))
             .method(
                 "PATCH",
                 HttpRequest.BodyPublishers.ofString(

@@ -12,6 +12,7 @@ import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,6 +140,25 @@ class ConnectCommandTest {
   }
 
   @Test
+  void onlyTheOwnerOfTheDirectoryCanCallTheWorker() throws IOException {
+    Path secrets = HOME.resolve("secrets");
+    String credentials = Files.readString(secrets.resolve("rest-credentials")).strip();
+
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(secrets)))
+        .isEqualTo("rwx------");
+    assertThat(listAt(url).err()).contains("requires valid credentials");
+    assertThat(listAt(url.replace("://", "://millrace:wrong@")).err())
+        .contains("requires valid credentials");
+    listAt(url.replace("://", "://" + credentials + "@")).expectSuccess();
+    assertThat(worker.err()).doesNotContain(credentials.split(":")[1]);
+  }
+
+  private static Program.Ended listAt(String address) {
+    return Commands.run(
+        List.of("connect", "list", "--url=" + address, "--dir=" + HOME.resolve("other")));
+  }
+
+  @Test
   void refusesANameThatTheWorkerCannotAddress() {
     for (String name : List.of("a/b", "100%", "a\\b", "..")) {
       assertThat(
@@ -161,6 +181,7 @@ class ConnectCommandTest {
     List<String> line = new ArrayList<>(List.of(words));
     line.addFirst("connect");
     line.add("--url=" + url);
+    line.add("--dir=" + HOME);
     return Commands.run(line);
   }
 }
