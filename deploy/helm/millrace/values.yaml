@@ -49,8 +49,10 @@ tls:
   secretName: ""
 
 auth:
-  # A secret that maps user names to passwords. Enables SCRAM and ACLs.
+  # Required. A secret that maps user names to passwords, for SCRAM and ACLs.
   secretName: ""
+  # In place of that secret: every pod that reaches the cluster has full access.
+  allowUnauthenticated: false
   superUsers: [admin]
   # The keys that nodes accept from each other. They authenticate with the first. Two during a rotation.
   nodeUsers: [millrace]

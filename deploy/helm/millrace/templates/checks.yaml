@@ -12,6 +12,9 @@
   {{- if and .external.enabled (not .auth.secretName) (not .external.allowUnauthenticated) }}
     {{- fail "outside access requires auth.secretName, or external.allowUnauthenticated" }}
   {{- end }}
+  {{- if not (or .auth.secretName .auth.allowUnauthenticated .external.allowUnauthenticated) }}
+    {{- fail "set auth.secretName to a secret with users, or auth.allowUnauthenticated=true to give every pod full access. A release without users needs the latter to upgrade" }}
+  {{- end }}
   {{- if and .external.enabled (eq .external.type "LoadBalancer") (not (contains "{id}" .external.host)) }}
     {{- fail "load balancers require an external.host with {id}, such as kafka-{id}.example.com" }}
   {{- end }}

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +49,15 @@ class ChartTest {
     Program.Ended ended = template(values);
     assertThat(ended.exitCode()).isOne();
     assertThat(ended.err()).contains(reason);
+  }
+
+  @Test
+  void aClusterNeedsUsersByDefault() throws IOException {
+    Path values = directory.resolve("values.yaml");
+
+    assertThat(helmTemplate(Files.writeString(values, "{}")).err())
+        .contains("set auth.secretName", "auth.allowUnauthenticated=true");
+    helmTemplate(Files.writeString(values, "auth: {secretName: users}")).expectSuccess();
   }
 
   @Test
@@ -172,7 +183,12 @@ class ChartTest {
   }
 
   private Program.Ended template(String values) throws IOException {
-    Path file = Files.writeString(directory.resolve("values.yaml"), values);
+    Path open =
+        Files.writeString(directory.resolve("open.yaml"), "auth: {allowUnauthenticated: true}");
+    return helmTemplate(open, Files.writeString(directory.resolve("values.yaml"), values));
+  }
+
+  private static Program.Ended helmTemplate(Path... values) {
     return Program.ofSystem(
             "helm",
             "kubernetes-helm",
@@ -180,7 +196,7 @@ class ChartTest {
             "kafka",
             CHART.toString(),
             "--set=image.repository=millrace",
-            "--values=" + file)
+            "--values=" + Stream.of(values).map(Path::toString).collect(Collectors.joining(",")))
         .run();
   }
 }

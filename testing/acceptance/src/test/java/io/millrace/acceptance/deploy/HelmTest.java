@@ -252,7 +252,8 @@ class HelmTest {
             release,
             CHART,
             "--set",
-            "image.repository=localhost/millrace,image.tag=latest," + values);
+            "image.repository=localhost/millrace,image.tag=latest,auth.allowUnauthenticated=true,"
+                + values);
     installed |= ended.exitCode() == 0;
     return ended;
   }

@@ -63,6 +63,8 @@ class ChartValuesTest {
                 chart().toString(),
                 "--namespace=streams",
                 "--set=image.repository=millrace",
+                // The upgrade step of release 0.9.
+                "--set=auth.allowUnauthenticated=true",
                 "--values=" + values)
             .run()
             .expectSuccess()
