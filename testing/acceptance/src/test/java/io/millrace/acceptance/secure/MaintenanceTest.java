@@ -59,6 +59,28 @@ class MaintenanceTest {
   }
 
   @Test
+  void aLostDirectoryIsRebuiltFromTheHosts() throws IOException {
+    List<String> blocks =
+        new ManualPage("operate/maintenance.md")
+            .blocks("sh").stream()
+                .map(it ->
+                    it.replace(" h2 h3", "")
+                        .replace("ssh $host sudo tar -C /etc/millrace", "tar -C hosts/$host")
+                        .replace("cluster init h1", "cluster init h1 --base-port 9092"))
+                .toList();
+    hosts.run("cluster prod h1\n" + HEALTH + "prod\nmv prod lost");
+
+    hosts.run(blocks.get(9));
+    blocks.subList(2, 6).forEach(hosts::run);
+
+    hosts.run(HEALTH + "prod");
+    hosts.run(
+        "cmp lost/metrics.token prod/metrics.token; millrace cluster init --add h2 --dir prod");
+    assertThat(hosts.run("grep cluster.id= prod/h2/first-start.properties"))
+        .isEqualTo(hosts.run("grep cluster.id= lost/h1/first-start.properties"));
+  }
+
+  @Test
   void aControllerMovesToAnotherZoneAndALostHostIsReplaced() throws IOException {
     List<String> blocks = new ManualPage("operate/maintenance.md").blocks("sh");
     assertThat(
