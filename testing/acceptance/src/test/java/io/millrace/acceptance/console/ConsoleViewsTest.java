@@ -15,8 +15,7 @@ class ConsoleViewsTest {
 
   @TestFactory
   List<DynamicTest> everyViewShowsOnlyWhatIsKnown() {
-    // The controller and the console listen 100 and 200 ports above the clients.
-    String port = String.valueOf(FreePorts.chooseRange(201));
+    String port = String.valueOf(FreePorts.chooseOne());
 
     List<Browser.Check> checks = Browser.check("views.ts", Millrace.launcher().toString(), port);
 
