@@ -64,16 +64,22 @@ final class UserRemove extends AdminCommand {
     }
     var management = new ManagementClient(admin, client.timeoutSeconds() * 1_000);
     var request = new CredentialOperations.DisconnectRequest(name, accept.names());
+    Review review =
+        !credentials.isEmpty() && Users.isOwn(name, clientConfig)
+            ? UserChange.ofOwnRemoval(name)
+            : Review.SAFE;
     if (disconnect) {
-      Review review =
-          Failures.awaitSince08(
-                  "nothing was changed", management.read(CredentialOperations.DISCONNECT, request))
-              .review();
-      if (execute) {
-        accept.require(review);
-      }
-      PlanOutput.print(console, review);
+      review =
+          review.and(
+              Failures.awaitSince08(
+                      "nothing was changed",
+                      management.read(CredentialOperations.DISCONNECT, request))
+                  .review());
     }
+    if (execute) {
+      accept.require(review);
+    }
+    PlanOutput.print(console, review);
     if (execute && !credentials.isEmpty()) {
       List<UserScramCredentialAlteration> deletions =
           credentials.stream()

@@ -4,12 +4,17 @@ import io.millrace.toolkit.client.Failures;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.security.JaasContext;
 
 /// The cluster's users and their SCRAM credentials.
 final class Users {
@@ -22,6 +27,17 @@ final class Users {
     Failures.await("users", admin.describeUserScramCredentials().all())
         .forEach((name, user) -> users.put(name, user.credentialInfos()));
     return users;
+  }
+
+  /// Whether a client with these properties signs in as this SCRAM user.
+  static boolean isOwn(String name, Map<String, Object> clientConfig) {
+    Map<String, ?> config = new AdminClientConfig(clientConfig).values();
+    return String.valueOf(config.get(AdminClientConfig.SECURITY_PROTOCOL_CONFIG))
+            .toUpperCase(Locale.ROOT)
+            .startsWith("SASL")
+        && String.valueOf(config.get(SaslConfigs.SASL_MECHANISM)).startsWith("SCRAM")
+        && JaasContext.loadClientContext(config).configurationEntries().stream()
+            .anyMatch(it -> name.equals(it.getOptions().get("username")));
   }
 
   /// Gives a user this password, once for each credential.

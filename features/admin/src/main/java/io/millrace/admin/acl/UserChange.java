@@ -1,6 +1,8 @@
 package io.millrace.admin.acl;
 
 import io.millrace.admin.plan.Plan;
+import io.millrace.admin.plan.Review;
+import io.millrace.admin.plan.Risk;
 import io.millrace.admin.text.InvalidInput;
 import io.millrace.admin.text.ShellCommand;
 import java.util.List;
@@ -49,6 +51,16 @@ public record UserChange(
           "there is no mechanism " + word, "allowed: SCRAM-SHA-256, SCRAM-SHA-512");
     }
     return mechanism;
+  }
+
+  /// The risk of removing the user that the caller has signed in as.
+  public static Review ofOwnRemoval(String user) {
+    return Review.of(
+        Risk.of(
+                Risk.Kind.LOSES_ACCESS,
+                "user " + user,
+                "This is your own user. You can no longer sign in with its password.")
+            .requiringConsent());
   }
 
   public Plan plan() {

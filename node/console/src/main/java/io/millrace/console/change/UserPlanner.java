@@ -5,7 +5,6 @@ import io.millrace.admin.acl.UserChange;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.plan.PlannedChange;
 import io.millrace.admin.plan.Review;
-import io.millrace.admin.plan.Risk;
 import io.millrace.console.access.UserRequests;
 import io.millrace.console.call.Planner;
 import io.millrace.console.call.Visitor;
@@ -80,12 +79,7 @@ record UserPlanner(NodeView node, UserChange.Kind kind) implements Planner {
 
   private Review review(Visitor visitor, String user) {
     return kind == UserChange.Kind.REMOVE && visitor.principal().getName().equals(user)
-        ? Review.of(
-            Risk.of(
-                    Risk.Kind.LOSES_ACCESS,
-                    "user " + user,
-                    "This is your own user. You can no longer sign in with its password.")
-                .requiringConsent())
+        ? UserChange.ofOwnRemoval(user)
         : Review.SAFE;
   }
 

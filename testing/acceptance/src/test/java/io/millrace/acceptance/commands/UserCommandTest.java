@@ -100,4 +100,18 @@ class UserCommandTest {
     Await.untilTrue("bob is gone", () -> as("bob", "newer", "", "topic", "list").exitCode() == 1);
     assertThat(asAdmin("", "user", "remove", "bob").err()).contains("there is no user bob");
   }
+
+  @Test
+  void removingYourOwnUserNeedsConsent() throws IOException {
+    asAdmin("of-carol\n", "user", "add", "carol").expectSuccess();
+    Await.untilTrue(
+        "carol signs in", () -> as("carol", "of-carol", "", "topic", "list").exitCode() == 0);
+
+    Program.Ended refused = as("carol", "of-carol", "", "user", "remove", "carol", "--execute");
+    assertThat(refused.exitCode()).isEqualTo(1);
+    assertThat(refused.err()).contains("This is your own user", "--accept loses-access");
+
+    as("carol", "of-carol", "", "user", "remove", "carol", "--execute", "--accept", "loses-access")
+        .expectSuccess();
+  }
 }
