@@ -34,6 +34,10 @@ public final class QueryParser {
   private static final Pattern HEADER = Pattern.compile("([^\\s=~\"]+)\\s*(=?~|=)\\s*");
   private static final Pattern RANGE = Pattern.compile("\\s*([\\d,]+)\\s*-\\s*");
 
+  /// Before a word, as in `404 NOT FOUND`, it is a word itself.
+  private static final Pattern NOT =
+      Pattern.compile("(?:NOT\\s*(?=\\()|(?i:not)\\s+(?=key:|[hpo]:|" + FIELD.pattern() + "))");
+
   private final QueryScanner in;
 
   private final Regexes regexes = new Regexes();
@@ -91,6 +95,10 @@ public final class QueryParser {
     if (++terms > MAX_TERMS) {
       throw CallFailure.badRequest("A search has at most " + MAX_TERMS + " conditions");
     }
+    if (in.match(NOT) != null) {
+      throw CallFailure.badRequest(
+          "A search has no NOT. Use != or the opposite comparison, or \"not\" to search for the word");
+    }
     all.empty = false;
     if (in.openGroup()) {
       all.conditions.add(new Condition.AnyOf(List.of(alternatives())));
@@ -117,7 +125,8 @@ public final class QueryParser {
           new Condition.Key(
               shownAs("0x" + hex.group(1)).or(key -> Arrays.equals(key.bytes(), bytes))));
     } else {
-      all.key = argument();
+      in.skipBlanks();
+      all.key = in.operand();
       all.conditions.add(new Condition.Key(shownAs(all.key)));
     }
   }
@@ -146,7 +155,7 @@ public final class QueryParser {
       return new Condition.Header(in.value(), _ -> true);
     }
     return new Condition.Header(
-        header.group(1), header.group(2).equals("=") ? shownAs(in.value()) : onText(regex()));
+        header.group(1), header.group(2).equals("=") ? shownAs(in.operand()) : onText(regex()));
   }
 
   private Condition fieldOrText() throws CallFailure {
@@ -166,7 +175,7 @@ public final class QueryParser {
           ? new Condition.Key(onText(regex()))
           : new Condition.Field(path, regex());
     }
-    return new Condition.Field(path, new Comparison(operator(field.group(2)), in.value())::holds);
+    return new Condition.Field(path, new Comparison(operator(field.group(2)), in.operand())::holds);
   }
 
   private Predicate<String> regex() throws CallFailure {

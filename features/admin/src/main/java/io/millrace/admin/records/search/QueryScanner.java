@@ -52,6 +52,17 @@ final class QueryScanner {
     return found;
   }
 
+  /// A [#value] that is compared as a whole, which may also be in single quotes, as in SQL.
+  String operand() {
+    int close = closing('\'');
+    if (close < 0 || close == text.length() || !endsTerm(close + 1)) {
+      return value();
+    }
+    String quoted = text.substring(position + 1, close).replaceAll("\\\\(['\\\\])", "$1");
+    position = close + 1;
+    return quoted;
+  }
+
   /// A quoted string, or the text up to the next blank or the end of the group.
   String value() {
     int close = closing('"');
