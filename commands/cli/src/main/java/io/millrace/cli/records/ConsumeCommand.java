@@ -364,6 +364,8 @@ public final class ConsumeCommand implements Callable<Integer> {
     config.put("enable.auto.commit", "false");
     if (group != null) {
       config.put("group.id", group);
+      // The brokers take a commit of `millrace-cli` before it has joined for a reset.
+      config.replace("client.id", "millrace-cli", "millrace-consume");
       if (groupProtocol != null) {
         config.put("group.protocol", groupProtocol.toLowerCase(Locale.ROOT));
       }

@@ -154,7 +154,8 @@ public final class ChangeCoordinator {
 
   private <Q, P> CompletableFuture<String> start(
       Key key, OperationContext context, ChangeHandler<Q, P> handler, Q request) {
-    return planAndApply(key, context, handler, request, MAX_PLANS)
+    CompletableFuture<P> applied = planAndApply(key, context, handler, request, MAX_PLANS);
+    return applied
         .thenApplyAsync(plan -> ApiJson.write(handler.visible(context, plan)), loop)
         .whenCompleteAsync(
             (_, failure) -> {
@@ -163,7 +164,9 @@ public final class ChangeCoordinator {
               }
               audit.changed(
                   context.caller(),
-                  handler.auditEntry(request),
+                  failure == null
+                      ? handler.auditEntry(request, applied.resultNow())
+                      : handler.auditEntry(request),
                   key.id,
                   failure == null ? Errors.NONE : Errors.forException(failure));
               evictOldest();

@@ -23,4 +23,9 @@ public interface ChangeHandler<Q, P> {
   }
 
   AuditEntry auditEntry(Q request);
+
+  /// The event of an applied change, for a request that need not name its resource.
+  default AuditEntry auditEntry(Q request, P plan) {
+    return auditEntry(request);
+  }
 }

@@ -181,4 +181,10 @@ record PurgeHandler(
         request.name(),
         "purge from the trash");
   }
+
+  @Override
+  public ChangeHandler.AuditEntry auditEntry(Purge request, PurgePlan plan) {
+    TrashEntry first = plan.entries().getFirst();
+    return new ChangeHandler.AuditEntry(first.resourceType(), first.name(), "purge from the trash");
+  }
 }

@@ -306,4 +306,13 @@ record RestoreHandler(
         Objects.requireNonNullElse(request.as(), request.name()),
         "restore " + request.name() + " from the trash");
   }
+
+  @Override
+  public ChangeHandler.AuditEntry auditEntry(Restore request, RestorePlan plan) {
+    TrashEntry entry = plan.entry();
+    return new ChangeHandler.AuditEntry(
+        entry.resourceType(),
+        plan.target(),
+        "restore " + entry.name() + "@" + entry.id() + " from the trash");
+  }
 }

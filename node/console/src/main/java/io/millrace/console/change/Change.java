@@ -1,6 +1,7 @@
 package io.millrace.console.change;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.millrace.admin.change.ChangePlan;
 import io.millrace.admin.text.Redaction;
 import io.millrace.console.call.Visitor;
 import java.util.function.Predicate;
@@ -24,15 +25,18 @@ record Change(
 
   /// @param detail the Kafka request that has applied the call, or the call itself
   static Change of(ChangeEvent call, ChangeEvent detail) {
-    // A trim sends one request to each leader, and the event of a reassignment lacks its target.
-    ChangeEvent described =
-        detail.request().matches("DeleteRecords|AlterPartitionReassignments") ? call : detail;
+    // A trim sends one request to each leader. For an operation other than `change`, such as a
+    // restore, the request is only one of its steps.
+    boolean isPartial =
+        detail.request().equals("DeleteRecords")
+            || !(call.id().isEmpty() || call.request().equals(ChangePlan.OPERATION.path()));
+    ChangeEvent described = isPartial ? call : detail;
     return new Change(
         call.at(),
         call.user().substring(call.user().indexOf(':') + 1),
         call.address().isEmpty() ? null : call.address(),
         described.sentence(),
-        detail.before().isEmpty() ? null : detail.before(),
+        detail.before().isEmpty() ? null : ChangeEvent.withUnits(detail.before()),
         call.resource(),
         call.name());
   }

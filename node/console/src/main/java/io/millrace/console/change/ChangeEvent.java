@@ -3,10 +3,17 @@ package io.millrace.console.change;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.admin.config.SettingUnits;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A successful `change` event of the audit log. Missing fields are empty.
@@ -25,6 +32,8 @@ record ChangeEvent(
     String unset,
     String before) {
   private static final JsonMapper JSON = new JsonMapper();
+  private static final Pattern SETTING = Pattern.compile("(?<!\\S)([a-z][a-z.]+)=(\\d+)(?!\\S)");
+  private static final Pattern OFFSET = Pattern.compile("(\\d{1,9})=(-?\\d+)");
 
   /// Null for a line that is cut off, or holds another event.
   static @Nullable ChangeEvent of(String line) {
@@ -53,6 +62,39 @@ record ChangeEvent(
     }
   }
 
+  /// Writes `retention.ms=604800000` as the commands take it: `retention.ms=7d`.
+  static String withUnits(String settings) {
+    return SETTING
+        .matcher(settings)
+        .replaceAll(it ->
+            SettingUnits.display(it.group(1), it.group(2)) instanceof String value
+                ? it.group(1) + "=" + value.replace(" ", "")
+                : it.group());
+  }
+
+  boolean isTrim() {
+    return request.equals("DeleteRecords") && what.startsWith("records {") && what.endsWith("}");
+  }
+
+  /// Both events as one, if they trim different partitions of a topic for the same client.
+  @Nullable ChangeEvent withTrim(ChangeEvent other) {
+    if (!isTrim()
+        || !List.of(user, address, client, name)
+            .equals(List.of(other.user, other.address, other.client, other.name))) {
+      return null;
+    }
+    Map<Integer, String> offsets = new TreeMap<>();
+    for (MatchResult it : OFFSET.matcher(what + other.what).results().toList()) {
+      if (offsets.put(Integer.valueOf(it.group(1)), it.group(2)) != null) {
+        return null;
+      }
+    }
+    String both = "records " + offsets;
+    return new ChangeEvent(
+        at, node, user, address, listener, client, request, id, resource, name, both, unset,
+        before);
+  }
+
   String sentence() {
     String target =
         (resource.toLowerCase(Locale.ROOT)
@@ -61,10 +103,21 @@ record ChangeEvent(
             .strip();
     String more = what.isEmpty() ? "" : ": " + what;
     return switch (request) {
-      case "CreateTopics" -> "Created " + target + more;
+      case "CreateTopics" -> "Created " + target + withUnits(more);
       case "DeleteTopics", "DeleteGroups" -> "Deleted " + target + more;
       case "IncrementalAlterConfigs", "AlterConfigs", "AlterClientQuotas" ->
-          values() + " of " + target;
+          withUnits(values()) + " of " + target;
+      case "DeleteRecords" ->
+          isTrim()
+              ? "Trimmed "
+                  + target
+                  + " to "
+                  + OFFSET
+                      .matcher(what)
+                      .results()
+                      .map(it -> name + "-" + it.group().replace("=-1", "=end"))
+                      .collect(Collectors.joining(", "))
+              : "Changed " + target + more;
       case "OffsetCommit", "AlterShareGroupOffsets" ->
           "Reset the offsets of "
               + target

@@ -24,7 +24,8 @@ final class RecentChanges {
   private static final int MAX_EVENTS = 5_000;
   private static final long MAX_CALL_MS = 30_000;
   private static final long MAX_CLOCK_SKEW_MS = 2_000;
-  private static final Pattern NODE_CLIENT = Pattern.compile("(console|management)-\\d+( .*)?");
+  private static final Pattern NODE_CLIENT =
+      Pattern.compile("(console|management|forwarding)-\\d+( .*)?");
 
   /// The audit topic may have an event twice, and nodes may share a file.
   private final Set<ChangeEvent> events = new LinkedHashSet<>();
@@ -66,10 +67,23 @@ final class RecentChanges {
               : localCall(event, calls);
       boolean relayed = call != null && NODE_CLIENT.matcher(event.client()).matches();
       if (call == null || (details.putIfAbsent(call, event) != null && !relayed)) {
-        kept.add(event);
+        add(event, kept);
       }
     }
     return kept.stream().map(it -> Change.of(it, details.getOrDefault(it, it))).toList();
+  }
+
+  /// A client sends one trim as a request to each leader.
+  private static void add(ChangeEvent event, List<ChangeEvent> newestFirst) {
+    for (int i = newestFirst.size() - 1;
+        event.isTrim() && i >= 0 && newestFirst.get(i).at() - event.at() <= MAX_CLOCK_SKEW_MS;
+        i--) {
+      if (newestFirst.get(i).withTrim(event) instanceof ChangeEvent both) {
+        newestFirst.set(i, both);
+        return;
+      }
+    }
+    newestFirst.add(event);
   }
 
   private static boolean isCall(ChangeEvent event) {

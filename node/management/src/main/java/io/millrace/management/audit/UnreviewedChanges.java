@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -29,6 +30,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.ClientQuotaImage;
 import org.apache.kafka.image.ClientQuotasImage;
+import org.apache.kafka.image.ScramImage;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the requests that are audited but never reviewed. Omits passwords and tokens.
@@ -47,8 +49,6 @@ public final class UnreviewedChanges {
       case CreateTopicsRequestData r when !r.validateOnly() ->
           each(r.topics(), UnreviewedChanges::topic);
       case CreateAclsRequestData r -> each(r.creations(), UnreviewedChanges::acl);
-      case AlterUserScramCredentialsRequestData r -> users(r);
-
       case DeleteAclsRequestData _ -> List.of(AuditedChange.of("ACL", null, null));
       case ExpireDelegationTokenRequestData _ ->
           List.of(AuditedChange.of("DELEGATION_TOKEN", null, "expire"));
@@ -131,18 +131,28 @@ public final class UnreviewedChanges {
         + PatternType.fromCode(pattern);
   }
 
-  private static List<AuditedChange> users(AlterUserScramCredentialsRequestData request) {
+  /// @param scram before the change
+  public static List<AuditedChange> users(
+      AlterUserScramCredentialsRequestData request, ScramImage scram) {
     List<AuditedChange> changes = new ArrayList<>();
     request
         .upsertions()
         .forEach(it ->
-            changes.add(AuditedChange.of("USER", it.name(), mechanism(it.mechanism()) + " set")));
+            changes.add(
+                AuditedChange.of("USER", it.name(), mechanism(it.mechanism()) + " set")
+                    .withBefore(Stream.of(password(scram, it.name(), it.mechanism())))));
     request
         .deletions()
         .forEach(it ->
             changes.add(
                 AuditedChange.of("USER", it.name(), mechanism(it.mechanism()) + " removed")));
     return changes;
+  }
+
+  private static String password(ScramImage scram, String user, byte type) {
+    boolean exists =
+        scram.mechanisms().getOrDefault(ScramMechanism.fromType(type), Map.of()).containsKey(user);
+    return mechanism(type) + (exists ? "=(hidden)" : "=(none)");
   }
 
   private static String mechanism(byte type) {
@@ -165,7 +175,7 @@ public final class UnreviewedChanges {
                 .collect(Collectors.joining(",")),
             entry.ops().stream()
                 .filter(it -> !it.remove())
-                .map(it -> it.key() + "=" + it.value())
+                .map(it -> it.key() + "=" + Counts.plain(it.value()))
                 .toList(),
             entry.ops().stream().filter(it -> it.remove()).map(it -> it.key()).toList())
         .withBefore(

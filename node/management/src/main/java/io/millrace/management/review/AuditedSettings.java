@@ -2,24 +2,15 @@ package io.millrace.management.review;
 
 import io.millrace.admin.change.Change.Configure;
 import io.millrace.admin.change.Facts;
+import io.millrace.admin.change.Resources;
+import io.millrace.admin.text.Redaction;
+import io.millrace.config.SettingTypes;
 import io.millrace.management.audit.AuditedChange;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.server.config.AbstractKafkaConfig;
 
 /// Describes a change of settings for the audit log, with the former values.
 final class AuditedSettings {
-  private static final Set<ConfigDef.Type> NEVER_SECRET =
-      EnumSet.of(
-          ConfigDef.Type.BOOLEAN,
-          ConfigDef.Type.SHORT,
-          ConfigDef.Type.INT,
-          ConfigDef.Type.LONG,
-          ConfigDef.Type.DOUBLE);
-
   private AuditedSettings() {}
 
   static AuditedChange of(Configure change, Facts facts) {
@@ -30,7 +21,7 @@ final class AuditedSettings {
             change.set().entrySet().stream()
                 .map(it ->
                     isPublic(resource, it.getKey())
-                        ? it.getKey() + "=" + it.getValue()
+                        ? it.getKey() + "=" + text(resource, it.getValue())
                         : it.getKey())
                 .toList(),
             change.unset())
@@ -42,19 +33,25 @@ final class AuditedSettings {
 
   private static String before(ConfigResource resource, String key, Facts facts) {
     if (facts.overrides(resource).get(key) instanceof String own) {
-      return own;
+      return text(resource, own);
     }
-    return resource.type() == ConfigResource.Type.TOPIC
-            && facts.inherited(resource, key) instanceof String inherited
-        ? inherited + " (default)"
-        : "(default)";
+    // Only the broker itself knows its properties file.
+    String inherited =
+        switch (resource.type()) {
+          case TOPIC -> facts.inherited(resource, key);
+          case BROKER -> facts.overrides(Resources.CLUSTER).get(key);
+          case GROUP, CLIENT_METRICS, BROKER_LOGGER, UNKNOWN -> null;
+        };
+    return inherited == null ? "(default)" : text(resource, inherited) + " (default)";
   }
 
-  /// Any text among a broker's settings may be a secret.
+  /// A URL among a broker's settings may contain credentials.
+  private static String text(ConfigResource resource, String value) {
+    return resource.type() == ConfigResource.Type.BROKER ? Redaction.withoutSecrets(value) : value;
+  }
+
   private static boolean isPublic(ConfigResource resource, String key) {
     return resource.type() != ConfigResource.Type.BROKER
-        || (AbstractKafkaConfig.CONFIG_DEF.configKeys().get(key)
-                instanceof ConfigDef.ConfigKey known
-            && NEVER_SECRET.contains(known.type));
+        || !SettingTypes.isSecret(SettingTypes.ofBroker(key));
   }
 }

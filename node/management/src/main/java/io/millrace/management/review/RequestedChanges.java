@@ -35,6 +35,7 @@ import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -116,7 +117,7 @@ final class RequestedChanges {
         for (var topic : r.topics()) {
           Map<Integer, Long> offsets = new TreeMap<>();
           topic.partitions().forEach(it -> offsets.put(it.partitionIndex(), it.offset()));
-          add(new Trim(topic.name(), offsets), "records");
+          add(new Trim(topic.name(), offsets), "records " + offsets);
         }
       }
       case CreatePartitionsRequestData r -> {
@@ -141,7 +142,7 @@ final class RequestedChanges {
           topic.partitions().stream()
               .filter(it -> it.replicas() != null)
               .forEach(it -> replicas.put(it.partitionIndex(), it.replicas()));
-          add(new Reassign(topic.name(), replicas), "replicas");
+          add(new Reassign(topic.name(), replicas), "replicas " + replicas);
           noteBefore(
               facts.partitions(topic.name()).entrySet().stream()
                   .filter(it -> replicas.containsKey(it.getKey()))
@@ -171,6 +172,8 @@ final class RequestedChanges {
         r.entries()
             .forEach(it -> audited.add(UnreviewedChanges.quota(it, facts.image().clientQuotas())));
       }
+      case AlterUserScramCredentialsRequestData r ->
+          audited.addAll(UnreviewedChanges.users(r, facts.image().scram()));
       default -> audited.addAll(UnreviewedChanges.asked(body));
     }
   }

@@ -2,7 +2,7 @@ package io.millrace.server.api.config;
 
 import io.millrace.config.EffectiveConfig;
 import io.millrace.config.ModuleKeys;
-import io.millrace.config.SettingCatalog;
+import io.millrace.config.SettingTypes;
 import io.millrace.metadata.config.AddedTopicSettings;
 import io.millrace.metadata.config.QueueSettings;
 import java.util.ArrayList;
@@ -18,7 +18,6 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.server.config.AbstractKafkaConfig;
 import org.apache.kafka.server.config.DynamicBrokerConfig;
-import org.apache.kafka.server.config.DynamicConfig;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.apache.kafka.server.metrics.ClientMetricsConfigs;
 import org.apache.kafka.storage.internals.log.LogConfig;
@@ -43,7 +42,7 @@ record ConfigEntries(EffectiveConfig config, boolean withSynonyms, boolean withD
     List<DescribeConfigsSynonym> synonyms =
         brokerName == null
             ? new ArrayList<>()
-            : brokerLevels(brokerName, brokerSynonyms(brokerName), isSecret(type));
+            : brokerLevels(brokerName, brokerSynonyms(brokerName), SettingTypes.isSecret(type));
     String text = text(value, type);
     if (stored.containsKey(name)) {
       synonyms.addFirst(synonym(name, text, ConfigSource.TOPIC_CONFIG));
@@ -65,7 +64,9 @@ record ConfigEntries(EffectiveConfig config, boolean withSynonyms, boolean withD
             : GroupConfig.CONFIG_DEF.defaultValues().get(name);
     List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
     if (brokerName.isPresent()) {
-      synonyms = brokerLevels(brokerName.get(), brokerSynonyms(brokerName.get()), isSecret(type));
+      synonyms =
+          brokerLevels(
+              brokerName.get(), brokerSynonyms(brokerName.get()), SettingTypes.isSecret(type));
     } else if (byDefault != null) {
       synonyms.add(synonym(name, text(byDefault, type), ConfigSource.DEFAULT_CONFIG));
     }
@@ -92,10 +93,10 @@ record ConfigEntries(EffectiveConfig config, boolean withSynonyms, boolean withD
 
   /// @param clusterOnly describe what is set for all brokers, not what is in force on this one
   DescribeConfigsResourceResult broker(String name, @Nullable Object value, boolean clusterOnly) {
-    ConfigDef.@Nullable Type type = brokerType(name);
+    ConfigDef.@Nullable Type type = SettingTypes.ofBroker(name);
     @Nullable String text = text(value, type);
     List<DescribeConfigsSynonym> synonyms =
-        brokerLevels(name, brokerSynonyms(name), isSecret(type));
+        brokerLevels(name, brokerSynonyms(name), SettingTypes.isSecret(type));
     if (clusterOnly) {
       synonyms.removeIf(
           synonym -> synonym.source() != ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id());
@@ -128,7 +129,7 @@ record ConfigEntries(EffectiveConfig config, boolean withSynonyms, boolean withD
         .setValue(text)
         .setConfigSource(
             synonyms.isEmpty() ? ConfigSource.DEFAULT_CONFIG.id() : synonyms.getFirst().source())
-        .setIsSensitive(isSecret(type))
+        .setIsSensitive(SettingTypes.isSecret(type))
         .setReadOnly(false)
         .setSynonyms(withSynonyms ? synonyms : List.of())
         .setConfigType(wireType(type).id());
@@ -183,48 +184,10 @@ record ConfigEntries(EffectiveConfig config, boolean withSynonyms, boolean withD
 
   /// Text is shown as it is: settings that were never parsed, because today's rules refuse them.
   private static @Nullable String text(@Nullable Object value, ConfigDef.@Nullable Type type) {
-    if (isSecret(type)) {
+    if (SettingTypes.isSecret(type)) {
       return null;
     }
     return value instanceof String text ? text : ConfigDef.convertToString(value, type);
-  }
-
-  /// What is not known may be a secret.
-  private static boolean isSecret(ConfigDef.@Nullable Type type) {
-    return type == null || type == ConfigDef.Type.PASSWORD;
-  }
-
-  private static ConfigDef.@Nullable Type brokerType(String name) {
-    ConfigDef.@Nullable Type type = definedType(name);
-    if (type != null) {
-      return type;
-    }
-    // Millrace's own settings stay hidden, except for those that cannot hold a secret.
-    if ((ModuleKeys.isDynamic(name) ? SettingCatalog.KEYS : ModuleKeys.DEFINITIONS.configKeys())
-                .get(name)
-            instanceof ConfigDef.ConfigKey own
-        && (own.type == ConfigDef.Type.BOOLEAN || ModuleKeys.isDynamic(name))) {
-      return own.type;
-    }
-    ConfigDef.@Nullable ConfigKey quota = DynamicConfig.Broker.configKeys().get(name);
-    if (quota != null) {
-      return quota.type;
-    }
-    for (String synonym : brokerSynonyms(name)) {
-      type = definedType(synonym);
-      if (type != null) {
-        return type;
-      }
-    }
-    return null;
-  }
-
-  private static ConfigDef.@Nullable Type definedType(String name) {
-    ConfigDef.@Nullable ConfigKey key =
-        AbstractKafkaConfig.CONFIG_DEF
-            .configKeys()
-            .getOrDefault(name, AddedTopicSettings.KEYS.get(name));
-    return key == null ? null : key.type;
   }
 
   private static ConfigType wireType(ConfigDef.@Nullable Type type) {
