@@ -43,6 +43,11 @@ export class DevNode {
     return execFileSync(this.#launcher, [...args, '-b', `127.0.0.1:${this.#port}`], { input, encoding: 'utf8', stdio: 'pipe' });
   }
 
+  /** Starts a command that runs until it is killed. */
+  spawn(args: string[]): ChildProcess {
+    return spawn(this.#launcher, [...args, '-b', `127.0.0.1:${this.#port}`], { stdio: 'ignore' });
+  }
+
   /** @param records in the form of `consume --json` */
   produce(topic: string, records: object[]): void {
     this.run(['produce', topic, '--input', 'dump'], records.map((record) => JSON.stringify(record)).join('\n'));

@@ -151,6 +151,29 @@ const checks: Record<string, () => Promise<void>> = {
     await user.sees('millrace ', '.undo');
   },
 
+  'an open reset becomes possible when the members leave': async () => {
+    const member = node.spawn(['consume', 'ship_dlq', '--group', 'leaving', '--from-beginning']);
+    try {
+      await user.opens('/groups?g=leaving');
+      await user.sees('millrace-consume', '.members', 60_000);
+      await user.sees('Lag 0', 'figcaption');
+      await user.click('Reset offsets…');
+      await user.click('Earliest');
+      await user.sees('The group has 1 active member.');
+      assert.ok(await dialog().locator('button.go').isDisabled());
+    } finally {
+      member.kill();
+    }
+    await dialog().getByText('active member').waitFor({ state: 'detached', timeout: 60_000 });
+    await confirm();
+    await user.click('Close');
+    await user.sees('Lag 10', 'figcaption');
+    // The consumer's own commits are no changes.
+    await user.opens('/changes?q=leaving');
+    await user.sees('Before: ship_dlq-0=10');
+    assert.equal(await user.page.locator('.changes tbody tr').count(), 1);
+  },
+
   'a deleted topic keeps its result, and returns without the dialog': async () => {
     await user.opens('/topics/fresh/settings');
     await user.click('Delete topic…');
@@ -170,6 +193,7 @@ const checks: Record<string, () => Promise<void>> = {
     await user.sees(/settings match/);
     await user.click(/^retention\.ms$/);
     await dialog().getByLabel('Value').first().fill('30d');
+    await user.sees('30 d (2592000000)', 'dialog[open]');
     await confirm();
     await user.click('Close');
     await user.sees(/^30 ?d/, '.settings');

@@ -38,7 +38,7 @@ export function Acls({ rules, coverage, open, close }: { rules: Rule[]; coverage
       <Heading title="ACLs" action="Add ACL" run={() => open(<AddAcl close={close} />)} />
       <Listing coverage={coverage} count={rules.length} none="No ACLs.">
         <div class="scroll">
-          <table>
+          <table class="acls">
             <thead>
               <tr>
                 <th>Principal</th>

@@ -5,8 +5,9 @@ import { lag, rpo, RpoChart, type RpoSample } from '../links/rpo';
 import { Command } from '../parts/copy';
 import { Say } from '../parts/marks';
 import { Row } from '../parts/rows';
-import { Answer } from '../parts/states';
+import { Answer, Listing } from '../parts/states';
 import { toTopic } from '../route';
+import type { Coverage } from '../server/answers';
 import { usePolled } from '../server/query';
 import { digits, many } from '../words/numbers';
 import { plain } from '../words/plain';
@@ -48,25 +49,26 @@ const isSame = (link: Link, mirror: Mirror) => link.name === mirror.name && link
 
 export function Links() {
   return (
-    <Answer of={usePolled<{ rows: Link[]; mirrors: Mirror[] }>('links')}>
-      {({ rows, mirrors }) => (
+    <Answer of={usePolled<{ rows: Link[]; mirrors: Mirror[]; coverage: Coverage }>('links')}>
+      {({ rows, mirrors, coverage }) => (
         <>
-          <h1>{headline(rows, mirrors)}</h1>
-          {!rows.length && !mirrors.length && (
-            <>
-              <p class="empty">A link mirrors topics of another cluster with the same offsets.</p>
-              <Command text="millrace link create --help" />
-            </>
-          )}
-          {rows.map((link) => (
-            <LinkSection key={link.name} link={link} mirror={mirrors.find((mirror) => isSame(link, mirror))} />
-          ))}
-          {withoutLink(mirrors, rows).map((mirror) => (
-            <section key={mirror.name + mirror.clusterId}>
-              <h2>{plain(mirror.name)}</h2>
-              <Outgoing mirror={mirror} remote={mirror.clusterId} />
-            </section>
-          ))}
+          <h1>{headline(rows, mirrors, coverage)}</h1>
+          <Listing
+            coverage={coverage}
+            count={rows.length + mirrors.length}
+            none="A link mirrors topics of another cluster with the same offsets. A link of another cluster to this one is listed until 10 minutes after its last report."
+          >
+            {rows.map((link) => (
+              <LinkSection key={link.name} link={link} mirror={mirrors.find((mirror) => isSame(link, mirror))} />
+            ))}
+            {withoutLink(mirrors, rows).map((mirror) => (
+              <section key={mirror.name + mirror.clusterId}>
+                <h2>{plain(mirror.name)}</h2>
+                <Outgoing mirror={mirror} remote={mirror.clusterId} />
+              </section>
+            ))}
+          </Listing>
+          {!rows.length && !mirrors.length && <Command text="millrace link create --help" />}
         </>
       )}
     </Answer>
@@ -75,14 +77,15 @@ export function Links() {
 
 const withoutLink = (mirrors: Mirror[], links: Link[]) => mirrors.filter((mirror) => !links.some((link) => isSame(link, mirror)));
 
-function headline(rows: Link[], mirrors: Mirror[]): string {
+function headline(rows: Link[], mirrors: Mirror[], coverage: Coverage): string {
   const links = [
     ...rows.map((link) => link.findings.length > 0 || mirrors.some((mirror) => mirror.troubled && isSame(link, mirror))),
     ...withoutLink(mirrors, rows).map((mirror) => mirror.troubled),
   ];
-  if (!links.length) return 'This cluster has no links.';
   const troubled = links.filter(Boolean).length;
   if (troubled) return `${many(troubled, 'link needs', 'links need')} attention.`;
+  if (coverage.state === 'failed') return 'Links';
+  if (!links.length) return 'This cluster has no links.';
   return links.length === 1 ? 'The link is healthy.' : `All ${many(links.length, 'link')} are healthy.`;
 }
 

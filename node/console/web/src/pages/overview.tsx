@@ -26,7 +26,11 @@ export function Overview() {
               ))}
             </ul>
           </Listing>
-          {now.load && <Load load={now.load} />}
+          {now.load && (
+            <Listing coverage={now.loadCoverage} count={1}>
+              <Load load={now.load} />
+            </Listing>
+          )}
           {now.flow && <Flow flow={now.flow} above="Produced" below="Consumed" />}
           <div class="two">
             <section>

@@ -105,6 +105,7 @@ export interface Overview {
   troublesCoverage: Coverage;
   flow: Flow;
   load?: ClientLoad;
+  loadCoverage: Coverage;
   brokers: Broker[];
   groups?: GroupRow[];
   groupsCoverage: Coverage;
@@ -162,6 +163,8 @@ export interface Topic {
   remoteBytes?: number;
   flow?: Flow;
   partitions: TopicPartition[];
+  /** Of the partitions’ state and figures. */
+  coverage: Coverage;
   groups: GroupRow[];
   groupsCoverage: Coverage;
   deadLetters: boolean;

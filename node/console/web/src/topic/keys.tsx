@@ -33,7 +33,7 @@ export function Keys({ topic }: { topic: Topic }) {
             {({ keys, coverage, accuracy }) => (
               <Listing coverage={coverage} count={keys.length} none="No key has a notable share of the recent traffic.">
                 <KeyTable topic={topic.name} keys={keys} />
-                <p class="soft">{accuracy}</p>
+                <p class="soft">Shares are those of the bytes written recently. {accuracy}</p>
               </Listing>
             )}
           </Answer>
@@ -59,6 +59,8 @@ function Partitions({ topic, hot }: { topic: Topic; hot: HotKeys | undefined }) 
   const shares = sharesOf(partitions, Boolean(hot?.idle));
   // A topic that is quiet now has no shares of what comes in.
   if (hot?.partitions.some((p) => p.share > 0)) hot.partitions.forEach((p) => (shares[p.partition] = p.share));
+  // A share of some partitions is no share of the topic.
+  const known = partitions.every((p) => p.end !== undefined);
   const even = 1 / partitions.length;
   // The fullest bar takes the whole width.
   const scale = Math.max(...shares, even) || 1;
@@ -87,7 +89,7 @@ function Partitions({ topic, hot }: { topic: Topic; hot: HotKeys | undefined }) 
         count={partitions.length}
         row={(i) => {
           const p = partitions[i]!;
-          const share = shares[p.partition] ?? 0;
+          const share = known ? (shares[p.partition] ?? 0) : 0;
           return (
             <Row key={p.partition}>
               <td>
@@ -95,7 +97,7 @@ function Partitions({ topic, hot }: { topic: Topic; hot: HotKeys | undefined }) 
               </td>
               <td>
                 <Bar share={share / scale} even={even / scale} />
-                {p.end === undefined ? 'unknown' : share > HOT * even ? <b>{percent(share)}</b> : percent(share)}
+                {!known ? 'unknown' : share > HOT * even ? <b>{percent(share)}</b> : percent(share)}
               </td>
               <td class="n wide-only">{p.leader === undefined || p.leader < 0 ? <Say level="bad">none</Say> : p.leader}</td>
               <td class="n wide-only">

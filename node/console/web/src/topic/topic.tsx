@@ -91,8 +91,9 @@ function Sentence({ of }: { of: Figures | undefined }) {
       )}
       {many(of.partitions.length, 'partition')}, {many(of.config?.replicas ?? of.partitions[0]?.replicas.length ?? 1, 'replica')}{' '}
       each
-      {behind === 0 && leaderless === 0 && ', all in sync'}
+      {behind === 0 && leaderless === 0 && of.coverage.state === 'complete' && ', all in sync'}
       {'. '}
+      {of.coverage.reason && <Say level="warn">{plain(of.coverage.reason)} </Say>}
       {leaderless > 0 && <Say level="bad">{many(leaderless, 'partition')} without a leader. </Say>}
       {behind > 0 && <Say level="warn">{many(behind, 'partition')} under-replicated. </Say>}
       {of.rate ? `${count(of.rate)} records/s. ` : of.rate === 0 ? '0 records/s. ' : ''}

@@ -221,7 +221,7 @@ public final class WebConsole implements AutoCloseable {
     groups.addTo(routes);
     routes
         .get("clients", new ClientsCall(node))
-        .get("links", new LinksCall(node))
+        .get("links", new LinksCall(node, cluster))
         .get("access", new AccessCall(node))
         .get("topic/keys", new HotKeysCall(clients, records.masks()));
     Plans.addTo(routes);

@@ -17,6 +17,7 @@ import java.util.Map;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /// Plans `set` and `set-broker`. A null value unsets the key.
 final class ConfigPlanners {
@@ -64,7 +65,7 @@ final class ConfigPlanners {
         changes.plan(
             visitor,
             Configure.of(change),
-            change.plan(),
+            withUnits(change.plan()),
             accept -> {
               changes.apply(visitor, complete, accept, ApiKeys.INCREMENTAL_ALTER_CONFIGS, key);
               return new Plan.Done(change.plan().title(), change.undo());
@@ -74,5 +75,25 @@ final class ConfigPlanners {
             Validation.error(
                 () -> changes.validate(visitor, complete, plan.review().requiredConsent())))
         .with(reviewed.work());
+  }
+
+  private static Plan withUnits(Plan plan) {
+    List<Plan.Row> rows =
+        plan.rows().stream()
+            .map(it ->
+                new Plan.Row(
+                    it.what(),
+                    withUnit(it.what(), it.now()),
+                    withUnit(it.what(), it.then()),
+                    it.means(),
+                    it.loses()))
+            .toList();
+    return new Plan(plan.title(), rows, plan.command(), plan.confirm(), plan.blocked());
+  }
+
+  private static @Nullable String withUnit(String key, @Nullable String value) {
+    return SettingUnits.display(key, value) instanceof String text
+        ? text + " (" + value + ")"
+        : value;
   }
 }

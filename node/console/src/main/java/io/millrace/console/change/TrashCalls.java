@@ -66,7 +66,7 @@ public record TrashCalls(NodeView node, boolean masked) {
             "coverage",
             Coverage.first(MAX_ROWS, listing.entries().size())
                 .and(
-                    Coverage.cut(String.join(" ", listing.warnings()))
+                    Coverage.cut("Warnings: " + String.join("; ", listing.warnings()) + ".")
                         .when(!listing.warnings().isEmpty()))
                 .and(
                     Coverage.failed("Entries may be missing.")

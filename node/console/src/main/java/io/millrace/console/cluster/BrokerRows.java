@@ -63,7 +63,7 @@ final class BrokerRows {
                         .toList())
                 .and(
                     Coverage.filtered(
-                            "Disks, traffic and controllers need the permission DESCRIBE on the cluster.")
+                            "Disks, traffic and controllers need the permission DESCRIBE on the cluster. Leaders and replicas are those of the topics that you may see.")
                         .when(!sight.cluster()))));
   }
 

@@ -15,7 +15,9 @@ import io.millrace.admin.text.ShellCommand;
 import io.millrace.console.access.NodeRights;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.CallHandler;
+import io.millrace.console.call.Coverage;
 import io.millrace.console.call.Visitor;
+import io.millrace.console.figures.Cluster;
 import io.millrace.console.report.Reports;
 import io.millrace.security.Caller;
 import io.millrace.server.NodeView;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `GET links`: the cluster links, as the management API shows them to the visitor. With
 /// `failover=LINK`, the plan of that change.
-public record LinksCall(NodeView node) implements CallHandler {
+public record LinksCall(NodeView node, Cluster cluster) implements CallHandler {
   /// Failed topics come first, then those with the highest RPO.
   private static final int MAX_TOPICS = 100;
 
@@ -102,10 +104,18 @@ public record LinksCall(NodeView node) implements CallHandler {
     var mirrors = node.operations().read(caller, LinkOperations.MIRRORS, all);
     List<RpoSample> samples =
         Reports.await(node.operations().read(Reports.NODE, RpoSample.HISTORY, new NoParameters()));
+    List<LinkStatus> own = Reports.await(links);
     call.answer(
         Map.of(
+            "coverage",
+            // A mirror reports to one broker only.
+            Coverage.without(cluster.silentBrokers())
+                .and(Coverage.visibleTo(visitor, ResourceType.TOPIC).when(!own.isEmpty()))
+                .and(
+                    Coverage.cut("Only the first " + MAX_TOPICS + " gaps of a link are listed.")
+                        .when(own.stream().anyMatch(it -> it.gaps().size() > MAX_TOPICS))),
             "rows",
-            Reports.await(links).stream().map(it -> row(it, samples)).toList(),
+            own.stream().map(it -> row(it, samples)).toList(),
             "mirrors",
             Reports.await(mirrors).stream().map(it -> mirror(it, samples)).toList()));
   }

@@ -74,6 +74,7 @@ final class Overview implements CallHandler {
       List<?> changes,
       boolean changesKnown,
       Coverage troublesCoverage,
+      Coverage loadCoverage,
       Coverage groupsCoverage,
       Coverage changesCoverage) {}
 
@@ -140,6 +141,7 @@ final class Overview implements CallHandler {
             changes.rows(),
             sight.cluster() && AuditSettings.of(node.config().values().originals()).wanted(),
             ofTroubles,
+            Coverage.without(cluster.silentBrokers()).when(sight.cluster()),
             ofGroups.and(Coverage.first(SLOWEST, slow.size())),
             changes.coverage()));
   }

@@ -75,6 +75,7 @@ record TopicCalls(
       @Nullable Long remoteBytes,
       @Nullable Flow flow,
       List<Partition> partitions,
+      Coverage coverage,
       List<GroupRow> groups,
       Coverage groupsCoverage,
       boolean deadLetters) {}
@@ -122,6 +123,7 @@ record TopicCalls(
             to < sorted.size() ? to : null,
             Coverage.first(to, sorted.size())
                 .and(Coverage.matching(sorted.size(), total))
+                .and(Coverage.without(cluster.silentBrokers()).when(!sorted.isEmpty()))
                 .and(Coverage.visibleTo(call.visitor(), ResourceType.TOPIC))
                 .and(only.equals("trouble") ? groups.coverage() : Coverage.COMPLETE)));
   }
@@ -164,7 +166,7 @@ record TopicCalls(
   }
 
   private TopicRow row(TopicShapes.Shape topic, @Nullable GroupRow slowest, Traffic traffic) {
-    TopicTraffic seen = traffic.ofTopic(topic.name());
+    TopicTraffic seen = traffic.ofTopic(topic.name(), topic.partitions());
     Rates rates = seen.rates();
     Long count = traffic.recordCount(topic.name(), topic.partitions());
     return new TopicRow(
@@ -220,6 +222,11 @@ record TopicCalls(
             cluster.stored().remoteBytes(name),
             traffic.flow(name),
             partitions,
+            // Without a majority of controllers, the metadata keeps a dead broker in sync.
+            Coverage.without(
+                cluster.silentBrokers().stream()
+                    .filter(id -> partitions.stream().anyMatch(it -> it.replicas().contains(id)))
+                    .toList()),
             groups.visible(call.visitor()).stream()
                 .filter(group -> group.topics().contains(name))
                 .toList(),

@@ -36,8 +36,9 @@ record TopicOrder(Traffic traffic, Map<String, GroupRow> slowest) {
     return switch (by) {
       case "count" -> topic -> orZero(traffic.recordCount(topic.name(), topic.partitions()));
       case "rate" -> this::rate;
-      case "size" -> topic -> orZero(traffic.ofTopic(topic.name()).bytes());
-      case "growth" -> topic -> orZero(traffic.ofTopic(topic.name()).bytesPerDay());
+      case "size" -> topic -> orZero(traffic.ofTopic(topic.name(), topic.partitions()).bytes());
+      case "growth" ->
+          topic -> orZero(traffic.ofTopic(topic.name(), topic.partitions()).bytesPerDay());
       case "lag" -> this::lagMs;
       default ->
           throw CallFailure.badRequest(
@@ -46,7 +47,7 @@ record TopicOrder(Traffic traffic, Map<String, GroupRow> slowest) {
   }
 
   private double rate(Shape topic) {
-    Rates rates = traffic.ofTopic(topic.name()).rates();
+    Rates rates = traffic.ofTopic(topic.name(), topic.partitions()).rates();
     return rates == null ? 0 : rates.in();
   }
 

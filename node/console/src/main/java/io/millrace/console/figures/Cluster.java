@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.image.TopicsImage;
+import org.apache.kafka.metadata.BrokerRegistration;
 
 /// Brokers, disks, traffic and quorum, and what is wrong with them. Any thread that may block.
 public final class Cluster {
@@ -77,6 +78,15 @@ public final class Cluster {
 
   public Traffic traffic() throws InterruptedException {
     return traffic.get();
+  }
+
+  /// The unfenced brokers that have not responded to the last request for their traffic.
+  public List<Integer> silentBrokers() throws InterruptedException {
+    Traffic last = traffic.get();
+    return node.image().cluster().brokers().values().stream()
+        .filter(it -> !it.fenced() && !last.hasReported(it.id()))
+        .map(BrokerRegistration::id)
+        .toList();
   }
 
   public QuorumStatus quorumStatus() throws InterruptedException {

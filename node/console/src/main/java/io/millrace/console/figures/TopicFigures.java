@@ -77,16 +77,19 @@ final class TopicFigures {
   }
 
   TopicTraffic traffic() {
-    boolean sized = now.partitions > 0;
     long ms = now.ms - base.ms;
     return new TopicTraffic(
         hasRates ? new Rates(records, in, out) : null,
-        sized ? now.bytes : null,
-        sized && ms >= LEAST_GROWTH_MS ? (long) ((now.bytes - base.bytes) * (DAY_MS / ms)) : null);
+        now.bytes,
+        ms >= LEAST_GROWTH_MS ? (long) ((now.bytes - base.bytes) * (DAY_MS / ms)) : null);
   }
 
   @Nullable Long recordCount(int partitions) {
-    return now.partitions == partitions ? stored : null;
+    return covers(partitions) ? stored : null;
+  }
+
+  boolean covers(int partitions) {
+    return now.partitions == partitions;
   }
 
   Flow flow() {

@@ -46,12 +46,14 @@ public final class Traffic {
   private final Map<Integer, Broker> brokers = new HashMap<>();
   private final Map<Integer, Rates> ofBrokers = new HashMap<>();
   private final Map<String, TopicFigures> topics = new HashMap<>();
+  private Set<Integer> reporters = Set.of();
   private long lookedMs;
   private ClientLoad load = ClientLoad.of(List.of(), List.of());
 
   /// @param reports of the brokers that have answered
   /// @param names of all topics that there are
   synchronized void onReports(long nowMs, Map<Integer, TrafficReport> reports, Set<String> names) {
+    reporters = Set.copyOf(reports.keySet());
     ofBrokers.clear();
     topics.values().forEach(TopicFigures::beginLook);
     reports.forEach((id, report) -> onReport(nowMs, id, report));
@@ -116,15 +118,22 @@ public final class Traffic {
     broker.topics.values().removeIf(last -> last.uptimeMs != uptimeMs);
   }
 
-  public synchronized TopicTraffic ofTopic(String topic) {
+  /// Unknown unless the leaders of all `partitions` have reported.
+  public synchronized TopicTraffic ofTopic(String topic, int partitions) {
     TopicFigures figures = topics.get(topic);
-    return figures == null ? TopicTraffic.UNKNOWN : figures.traffic();
+    return figures == null || !figures.covers(partitions)
+        ? TopicTraffic.UNKNOWN
+        : figures.traffic();
   }
 
   /// The number of stored records; null unless the leaders of all `partitions` have reported.
   public synchronized @Nullable Long recordCount(String topic, int partitions) {
     TopicFigures figures = topics.get(topic);
     return figures == null ? null : figures.recordCount(partitions);
+  }
+
+  synchronized boolean hasReported(int broker) {
+    return reporters.contains(broker);
   }
 
   /// Null for a broker that has not answered.

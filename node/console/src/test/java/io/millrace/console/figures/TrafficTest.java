@@ -24,7 +24,7 @@ class TrafficTest {
   private static TrafficReport report(long run, Sample... samples) {
     Counts counts = samples[samples.length - 1].counts();
     return new TrafficReport(
-        run, List.of(samples), List.of(new TopicReport("orders", counts, 0, 0, 0)), null);
+        run, List.of(samples), List.of(new TopicReport("orders", counts, 1, 0, 0)), null);
   }
 
   private static TrafficReport leads(int partitions, long bytes) {
@@ -100,7 +100,7 @@ class TrafficTest {
     look(0, Map.of(1, report(1, sample(5, 0)), 2, report(1, sample(70, 1_000))));
     look(9, Map.of(1, report(1, sample(7, 200)), 2, report(1, sample(74, 1_200))));
 
-    assertThat(traffic.ofTopic("orders").rates()).isEqualTo(new Rates(15, 150, 300));
+    assertThat(traffic.ofTopic("orders", 2).rates()).isEqualTo(new Rates(15, 150, 300));
   }
 
   @Test
@@ -118,7 +118,7 @@ class TrafficTest {
     look(0, Map.of(1, new TrafficReport(1, List.of(sample(5, 9_000)), List.of(), null)));
     look(2, Map.of(1, report(1, sample(7, 9_000))));
 
-    assertThat(traffic.ofTopic("orders").rates()).isNull();
+    assertThat(traffic.ofTopic("orders", 1).rates()).isNull();
   }
 
   @Test
@@ -127,17 +127,17 @@ class TrafficTest {
     look(2, Map.of(1, new TrafficReport(1, List.of(sample(7, 9_000)), List.of(), null)));
     look(4, Map.of(1, report(1, sample(9, 9_000))));
 
-    assertThat(traffic.ofTopic("orders").rates()).isNull();
+    assertThat(traffic.ofTopic("orders", 1).rates()).isNull();
   }
 
   @Test
   void theSizeOfATopicIsTheSumOverItsLeaders() {
     look(0, Map.of(1, leads(1, 100), 2, leads(0, 0), 3, leads(1, 10)));
-    assertThat(traffic.ofTopic("orders").bytesPerDay()).isNull();
+    assertThat(traffic.ofTopic("orders", 2).bytesPerDay()).isNull();
     look(60, Map.of(1, leads(0, 0), 2, leads(1, 101), 3, leads(1, 11)));
 
-    assertThat(traffic.ofTopic("orders").bytes()).isEqualTo(112);
-    assertThat(traffic.ofTopic("orders").bytesPerDay()).isEqualTo(2 * 24 * 60);
+    assertThat(traffic.ofTopic("orders", 2).bytes()).isEqualTo(112);
+    assertThat(traffic.ofTopic("orders", 2).bytesPerDay()).isEqualTo(2 * 24 * 60);
   }
 
   @Test
@@ -145,7 +145,16 @@ class TrafficTest {
     look(0, Map.of(1, leads(1, 100)));
     look(60, Map.of(1, leads(1, 100), 2, leads(1, 5_000)));
 
-    assertThat(traffic.ofTopic("orders").bytesPerDay()).isNull();
+    assertThat(traffic.ofTopic("orders", 2).bytesPerDay()).isNull();
+  }
+
+  @Test
+  void theFiguresOfSomePartitionsAreNotThoseOfTheTopic() {
+    look(0, Map.of(1, leads(1, 100), 2, leads(1, 10)));
+    look(2, Map.of(1, leads(1, 100)));
+
+    assertThat(traffic.ofTopic("orders", 2)).isEqualTo(TopicTraffic.UNKNOWN);
+    assertThat(traffic.hasReported(2)).isFalse();
   }
 
   @Test
@@ -153,6 +162,6 @@ class TrafficTest {
     look(0, Map.of(1, leads(1, 100)));
     look(2, Map.of(1, leads(0, 0)));
 
-    assertThat(traffic.ofTopic("orders").bytes()).isNull();
+    assertThat(traffic.ofTopic("orders", 1).bytes()).isNull();
   }
 }
