@@ -49,7 +49,11 @@ final class KnownData {
           throw CommandFailure.failed(
               "%s lacks the data of cluster %s, but %s shows that it has run before"
                   .formatted(directory, clusterId, marker),
-              "if a disk is not mounted, mount it. To start without that data, delete " + marker);
+              MetaPropertiesFile.read(LocalFiles.disk(), directory) instanceof MetaPropertiesFile it
+                  ? "it has the data of cluster %s. Mount the right disk, or else delete %s"
+                      .formatted(it.clusterId(), marker)
+                  : "if a disk is not mounted, mount it. To start without that data, delete "
+                      + marker);
         }
       } catch (IOException e) {
         throw CommandFailure.failed(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.config.NodeConfig;
 import io.millrace.server.FormatOptions;
+import io.millrace.toolkit.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,11 @@ class KnownDataTest {
     check();
 
     changeVolume();
-    assertThatThrownBy(this::check).hasMessageContaining("lacks the data of cluster first");
+    assertThatThrownBy(this::check)
+        .hasMessageContaining("lacks the data of cluster first")
+        .isInstanceOfSatisfying(
+            CommandFailure.class,
+            it -> assertThat(it.remedy()).contains("has the data of cluster stray"));
   }
 
   @Test
