@@ -46,6 +46,15 @@ final class CommonDefectsTest {
 
   @Test
   @KafkaDefect
+  void aRemovalDropsTheUsersThatItsDeltaAdds() {
+    MetadataImage image =
+        TestImages.apply(MetadataImage.EMPTY, TestImages.user("b"), TestImages.removedUser("a"));
+
+    assertThat(image.scram().mechanisms()).isEmpty();
+  }
+
+  @Test
+  @KafkaDefect
   void nullUsersHaveNoErrorResponse() {
     var data = new DescribeUserScramCredentialsRequestData().setUsers(null);
     var request = new DescribeUserScramCredentialsRequest.Builder(data).build();

@@ -187,6 +187,7 @@ public final class ImageLoader implements RaftClient.Listener<ApiMessageAndVersi
       }
     }
     delta.finishSnapshot();
+    UsersInDelta.orderRemovalsLast(delta);
     MetadataProvenance provenance =
         new MetadataProvenance(
             reader.lastContainedLogOffset(),

@@ -21,13 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// Kafka's `ConfigurationsDelta` removes with a topic the settings that the image before the delta
 /// has, but not those that the same delta brought (4.4.0): a node that meets both in one delta, as
 /// one that catches up does, would keep settings of a topic that is gone, and give them to the next
-/// topic of that name. Its peers would not.
+/// topic of that name. Its peers would not. [UsersInDelta] needs such cuts too.
 ///
 /// Belongs to the loop `metadata`.
 final class SettingsInDelta {
 
   private final Set<String> set = new HashSet<>();
   private final Map<Uuid, String> created = new HashMap<>();
+  private final UsersInDelta users = new UsersInDelta();
 
   /// Where, from `from` on, the first record stands before which an image must be made; the number
   /// of records when none. The records before that place are taken note of.
@@ -35,6 +36,9 @@ final class SettingsInDelta {
   /// @param before the image that the delta began with
   int nextCut(List<ApiMessageAndVersion> records, int from, MetadataImage before) {
     for (int i = from; i < records.size(); i++) {
+      if (users.conflicts(records.get(i).message())) {
+        return i;
+      }
       switch (records.get(i).message()) {
         case ConfigRecord setting when setting.resourceType() == ConfigResource.Type.TOPIC.id() ->
             set.add(setting.resourceName());
@@ -61,5 +65,6 @@ final class SettingsInDelta {
   void clear() {
     set.clear();
     created.clear();
+    users.clear();
   }
 }

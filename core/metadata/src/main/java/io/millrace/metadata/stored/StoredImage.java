@@ -1,5 +1,6 @@
 package io.millrace.metadata.stored;
 
+import io.millrace.metadata.image.UsersInDelta;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,6 +42,7 @@ public final class StoredImage implements RecordVisitor {
   }
 
   private MetadataImage imageAt(StoredExtent extent) throws IOException {
+    UsersInDelta.orderRemovalsLast(delta);
     try {
       return delta.apply(new MetadataProvenance(extent.endOffset(), extent.lastEpoch(), 0, true));
     } catch (RuntimeException e) {

@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import static io.millrace.metadata.image.TestImages.removedUser;
+import static io.millrace.metadata.image.TestImages.user;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.raft.KafkaTime;
@@ -19,7 +21,9 @@ import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
 import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.MetadataProvenance;
 import org.apache.kafka.image.loader.LoaderManifestType;
 import org.apache.kafka.metadata.SupportedConfigChecker;
 import org.apache.kafka.raft.Batch;
@@ -112,6 +116,33 @@ class ImageLoaderTest {
     assertThat(publisher.image().topics().topicsByName()).isEmpty();
     commit(new EndTransactionRecord());
     assertThat(publisher.image().topics().topicsByName()).containsOnlyKeys("a", "b");
+  }
+
+  @Test
+  void theRemovalOfAUserKeepsTheOthers() {
+    highWatermark = OptionalLong.of(4);
+    commit(version(), user("b"), user("a"), removedUser("a"));
+    assertThat(users(publisher.image())).containsExactly("b");
+
+    commit(removedUser("b"), user("c"));
+    assertThat(users(publisher.image())).containsExactly("c");
+  }
+
+  @Test
+  void aDeltaWithItsRemovalsLastKeepsTheUsersThatItAdds() {
+    var delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
+    delta.replay(user("b"));
+    delta.replay(removedUser("a"));
+
+    UsersInDelta.orderRemovalsLast(delta);
+
+    assertThat(users(delta.apply(MetadataProvenance.EMPTY))).containsExactly("b");
+  }
+
+  private static List<String> users(MetadataImage image) {
+    return image.scram().mechanisms().values().stream()
+        .flatMap(it -> it.keySet().stream())
+        .toList();
   }
 
   @Test

@@ -9,6 +9,8 @@ import org.apache.kafka.common.metadata.FeatureLevelRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord.BrokerEndpoint;
+import org.apache.kafka.common.metadata.RemoveUserScramCredentialRecord;
+import org.apache.kafka.common.metadata.UserScramCredentialRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
@@ -83,5 +85,13 @@ public final class TestImages {
         .setLeader(replicas[0])
         .setLeaderEpoch(0)
         .setPartitionEpoch(0);
+  }
+
+  public static UserScramCredentialRecord user(String name) {
+    return new UserScramCredentialRecord().setName(name).setMechanism((byte) 1);
+  }
+
+  public static RemoveUserScramCredentialRecord removedUser(String name) {
+    return new RemoveUserScramCredentialRecord().setName(name).setMechanism((byte) 1);
   }
 }
