@@ -268,7 +268,10 @@ class AgreementTest {
     assertThat(console.toString()).contains(warning, "confirm");
     JsonNode dryRun = node.json(console.get("command").asText() + " --dry-run").get("plan");
     for (String key : List.of("title", "rows", "blocked")) {
-      assertThat(dryRun.path(key)).isEqualTo(console.path(key));
+      // The console shows a value with its unit first, as in "1 h (3600000)".
+      assertThat(dryRun.path(key))
+          .hasToString(
+              console.path(key).toString().replaceAll("\"[^\"(]+ \\((\\d+)\\)\"", "\"$1\""));
     }
   }
 
