@@ -19,22 +19,41 @@ class SystemProgramsTest {
   private static final Pattern ALLOWED =
       Pattern.compile("\"java\\.home\"|SystemPrograms\\.checked\\(");
 
+  /// Runs openssl, so its users must stay out of the default set.
+  private static final String OPENSSL_FIXTURE = "CompanyCa";
+
   @Test
   void theDefaultSetCannotStartAnInstalledProgram() {
     assertThatThrownBy(() -> Program.ofSystem("sh", "dash", "-c", "true").run())
         .hasMessageContaining("must need only a JDK");
   }
 
-  /// Covers the other modules, whose tests are all in the default set.
+  /// Covers the other modules, whose tests are in the default set unless the table moves them.
   @Test
   void everyProcessOfATestIsOfTheJdkOrIsChecked() throws IOException {
     List<Path> sources = testSources();
     assertThat(sources).anyMatch(file -> file.endsWith("ArchitectureTest.java"));
+    sources.removeIf(source -> source.endsWith(OPENSSL_FIXTURE + ".java"));
     for (Path source : sources) {
       String text = Files.readString(source);
       assertThat(START.matcher(text).results().count())
           .as("processes that %s starts without java.home or the check", source)
           .isLessThanOrEqualTo(ALLOWED.matcher(text).results().count());
+    }
+  }
+
+  @Test
+  void theTestsThatRunOpensslAreInSlices() throws IOException {
+    List<String> rows = Files.readAllLines(Suite.basedir().resolve("../../.ci/tests.tsv"));
+    for (Path source : testSources()) {
+      String name = source.getFileName().toString().replace(".java", "");
+      if (name.endsWith("Test") && Files.readString(source).contains(" " + OPENSSL_FIXTURE + " ")) {
+        assertThat(rows)
+            .filteredOn(row -> row.contains("." + name))
+            .as(name)
+            .isNotEmpty()
+            .noneMatch(row -> row.startsWith("verify"));
+      }
     }
   }
 

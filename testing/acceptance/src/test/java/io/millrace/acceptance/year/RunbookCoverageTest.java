@@ -31,6 +31,7 @@ class RunbookCoverageTest {
           operate/active-active.md#Start from topics without a prefix = StreamsWorkerTest
           operate/disks.md#A disk is full = FullDiskTest
           operate/links.md#The lease = LeaseScenes
+          operate/maintenance.md#Rebuild a lost directory = MaintenanceTest
           operate/recovery.md#A replica was restored = RestoredReplicaTest
           operate/recovery.md#Corrupt data = RotTest
           operate/recovery.md#Recover an unlisted log = NodeIdentityTest
