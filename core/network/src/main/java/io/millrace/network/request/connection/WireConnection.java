@@ -3,14 +3,9 @@ package io.millrace.network.request.connection;
 import io.millrace.network.request.Request.ListenerRole;
 import io.millrace.network.request.gate.ConnectionGate;
 import io.millrace.network.request.memory.RequestSizes;
-import io.millrace.network.request.message.ApiDescriptor;
 import io.millrace.network.request.message.Traffic;
-import io.millrace.network.request.wire.MalformedRequestException;
 import io.millrace.runtime.Connection;
-import io.millrace.runtime.DirectMemoryFullException;
 import io.millrace.runtime.EventLoop;
-import io.millrace.runtime.Invariant;
-import io.millrace.runtime.ReceiveBuffer;
 import io.millrace.security.ClientIdentity;
 import io.millrace.security.SaslSession;
 import java.net.InetAddress;
@@ -18,39 +13,26 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.network.ClientInformation;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's connection: a state machine, confined to its loop.
+/// One client's connection: its parts, what handlers see of it, and how it closes. Confined to its
+/// loop.
 ///
 /// ```
-///  ADMITTING  --the connection limits let it in-->                     CONNECTED
-///  CONNECTED  --the first bytes: the TLS principal is known-->         RECEIVING
-///  RECEIVING  --a whole request that may start: its header is read-->  READY
-///  RECEIVING  --a Produce request beyond the size limit-->             DISCARDING
-///  DISCARDING --its last byte: it gets an error-->                     RECEIVING
-///  READY      --its turn, and heap to decode it: the handler runs--+
-///  SUSPENDED  --its turn, after the awaited event if any: again----+
-///                                                                  +-- DONE -->         RECEIVING
-///                                                                  +-- YIELD or WAIT --> SUSPENDED
-///  any        --a request that a disconnect refuses, behind writes-->  CLOSING
-///  CLOSING    --the responses to those writes are sent-->              CLOSED
-///  RECEIVING  --the client's input has ended, and all is answered-->   CLOSED
-///  any        --an error, a limit, or the client's disconnect-->       CLOSED
+///  OPEN     --a request that a disconnect refuses, behind writes-->  CLOSING
+///  CLOSING  --the responses to those writes are sent-->              CLOSED
+///  OPEN     --the client's input has ended, and all is answered-->   CLOSED
+///  any      --an error, a limit, or the client's disconnect-->       CLOSED
 /// ```
 ///
-/// [#onReceive] makes the transitions from CONNECTED on. The transport calls it while the
-/// connection has no [Pause], and again with the buffered bytes when the last one ends. After a
-/// disconnect, the buffered writes still pass through these states ([#beginDraining]).
-///
-/// Responses proceed apart from that, in the [ResponseQueue]. [ConnectionMemory], [Throttle] and
-/// [ConnectionTurns] only decide, and [ReadPauses] applies their decisions.
+/// While it is OPEN, the [RequestIntake] takes its requests. Responses proceed apart from that, in
+/// the [ResponseQueue]. [ConnectionMemory], [Throttle] and [ConnectionTurns] only decide, and
+/// [ReadPauses] applies their decisions.
 ///
 /// Invariants:
 /// 1. Responses leave in the order of their requests.
@@ -61,22 +43,11 @@ import org.slf4j.LoggerFactory;
 /// 5. What a large request or response needs is taken from the node's
 ///    [io.millrace.network.request.memory.MemoryShares] before; the connection waits for it while
 ///    it holds no more than it has got.
-public final class WireConnection implements RequestChannel, ConnectionBudget.Member {
+public final class WireConnection implements RequestIntake.Owner, ConnectionBudget.Member {
   private static final Logger LOG = LoggerFactory.getLogger(WireConnection.class);
 
-  /// In place of the bytes that a frame needs: it is consumed, or the state has changed.
-  private static final int CONTINUE = -1;
-
-  /// A client shuts down its output right after its last request, and times out much later.
-  private static final long GIVE_UP_NANOS = 1_000_000_000L;
-
   private enum State {
-    ADMITTING,
-    CONNECTED,
-    RECEIVING,
-    DISCARDING,
-    READY,
-    SUSPENDED,
+    OPEN,
     CLOSING,
     CLOSED
   }
@@ -94,23 +65,13 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
   private final ConnectionMemory memory;
   private final Throttle throttle;
   private final ConnectionTurns turns;
-  private final RequestReader reader;
-  private final Dispatcher dispatcher;
+  private final RequestIntake intake;
   private final ResponseQueue responses;
   private final IsolationDisconnect isolation = new IsolationDisconnect();
   private final ReadPauses pauses;
   private final Runnable onFlushed = this::onFlushed;
 
-  private State state = State.ADMITTING;
-
-  /// Whether the client has disconnected, and its remaining writes are being handled.
-  private boolean draining;
-
-  /// The API of the request that is READY or SUSPENDED.
-  private ApiKeys api = ApiKeys.API_VERSIONS;
-
-  /// Set while DISCARDING.
-  private @Nullable OversizedProduce oversized;
+  private State state = State.OPEN;
 
   private @Nullable Object attachment;
   private @Nullable Map<Object, Runnable> whenClosed;
@@ -137,8 +98,8 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
     throttle = new Throttle(context.mailbox(), node.quotas());
     turns = new ConnectionTurns(context, transport, account, () -> pauses().onTurn());
     var sizes = RequestSizes.of(node.shares(), listener.maxRequestBytes());
-    reader = new RequestReader(sizes, apis, node.clock());
-    dispatcher = new Dispatcher(this, apis, account, throttle, deadline);
+    var reader = new RequestReader(sizes, apis, node.clock());
+    var dispatcher = new Dispatcher(this, apis, account, throttle, deadline);
     responses =
         new ResponseQueue(
             this,
@@ -151,13 +112,28 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
             this::onWritable);
     pauses =
         new ReadPauses(context, listener.role(), transport, memory, throttle, turns, responses);
+    intake =
+        new RequestIntake(
+            this,
+            admission,
+            authenticator,
+            activity,
+            account,
+            memory,
+            throttle,
+            turns,
+            reader,
+            dispatcher,
+            responses,
+            isolation,
+            pauses);
   }
 
   private static String text(InetSocketAddress address) {
     return Utils.formatAddress(address.getAddress().getHostAddress(), address.getPort());
   }
 
-  // Requests.
+  // Opening.
 
   void open() {
     connections.add(this);
@@ -170,7 +146,7 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
       pauses.begin(Pause.NOT_ADMITTED);
       return;
     }
-    transitionTo(State.CONNECTED);
+    intake.onAdmitted();
     activity.note(admission.sinceNanos());
     connections.onIdentity(this);
     if (!context.node().isServing(listener.role())) {
@@ -179,188 +155,27 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
     resume(Pause.NOT_ADMITTED);
   }
 
-  /// Any call of a handler or a budget may have closed the connection.
-  private void transitionTo(State next) {
-    if (next == State.CLOSED || (state != State.CLOSING && state != State.CLOSED)) {
-      state = next;
-    }
-  }
-
-  /// Takes all requests that can be taken now.
-  ///
-  /// @return the bytes that the next one needs in all, or 0 if nothing is to be read for it
-  int onReceive(ReceiveBuffer in) {
-    responses.beginReceive();
-    context.enter();
-    if (turns.beginReceive(in.readableBytes())) {
-      activity.note(turns.receivedNanos());
-    }
-    try {
-      if (isolation.closesOnReceive()) {
-        close();
-      }
-      int needed = step(in);
-      while (needed == CONTINUE) {
-        needed = in.readableBytes() == 0 ? 0 : step(in);
-      }
-      return needed;
-    } catch (MalformedRequestException e) {
-      logMalformed(e.getMessage());
-      closeAfterWrites();
-      return step(in);
-    } finally {
-      if (turns.endReceive(in.readableBytes())) {
-        pauses.awaitTurn();
-      }
-      responses.endReceive();
-    }
-  }
-
-  private int step(ReceiveBuffer in) {
-    return switch (state) {
-      case ADMITTING -> {
-        if (admission.inspect(in)) {
-          pauses.begin(Pause.NOT_ADMITTED);
-        }
-        yield 0;
-      }
-      case CONNECTED -> authenticate();
-      case RECEIVING -> receive(in);
-      case DISCARDING -> discard(in);
-      case READY, SUSPENDED -> handle(in);
-      case CLOSING, CLOSED -> {
-        in.readIndex(in.writeIndex());
-        yield 0;
-      }
-    };
-  }
-
-  private int authenticate() {
+  @Override
+  public boolean authenticate() {
     if (closeIfRevoked()
         || closeIf(listener.authentication().expiry(transport.tls()).orElse(null))) {
-      return CONTINUE;
+      return false;
     }
     try {
       authenticator.begin();
       // Whether a copied revocation applies can depend on the principal.
-      if (!closeIfRevoked()) {
-        transitionTo(State.RECEIVING);
-      }
+      return !closeIfRevoked();
     } catch (KafkaException e) {
       context.counts().onFailedAuthentication(listener.name().value());
       context.warn(LOG, "closing {}: {}", id, e.getMessage());
       close();
-    }
-    return CONTINUE;
-  }
-
-  private int receive(ReceiveBuffer in) {
-    return switch (reader.classify(in, authenticator.sasl())) {
-      case UNKNOWN -> 0;
-      case COMPLETE -> handle(in);
-      case PARTIAL -> {
-        int room =
-            memory.room(reader.frameBytes(), in.readableBytes(), authenticator.isAuthenticated());
-        if (room == 0) {
-          pauses.awaitMemory();
-        }
-        yield room;
-      }
-      case TOKEN -> {
-        if (!pauses.mayStart(ApiKeys.SASL_AUTHENTICATE.id)) {
-          yield 0;
-        }
-        responses.onRequest(ApiKeys.SASL_HANDSHAKE.id);
-        int needed = BareTokens.cut(this, in);
-        yield needed == 0 ? CONTINUE : needed;
-      }
-      case OVERSIZED -> {
-        if (!pauses.mayStart(ApiKeys.PRODUCE.id)) {
-          yield 0;
-        }
-        int start = in.readIndex();
-        oversized = new OversizedProduce(in.bytes().getInt(start), in.bytes().getShort(start + 6));
-        in.readIndex(start + 4);
-        transitionTo(State.DISCARDING);
-        yield CONTINUE;
-      }
-    };
-  }
-
-  private int discard(ReceiveBuffer in) {
-    OversizedProduce request = Invariant.present(oversized, "oversized request");
-    if (!request.read(in)) {
-      return 0;
-    }
-    oversized = null;
-    transitionTo(State.RECEIVING);
-    responses.onRequest(ApiKeys.PRODUCE.id);
-    dispatcher.refuse(request, reader.sizes());
-    return CONTINUE;
-  }
-
-  /// Advances the whole request at the front of the buffer, and consumes it once it is done.
-  private int handle(ReceiveBuffer in) {
-    int start = in.readIndex() + 4;
-    int size = in.bytes().getInt(start - 4);
-    short apiId = in.bytes().getShort(start);
-    if (!(draining && isRead(apiId)) && !(pauses.mayStart(apiId) && runHandler(in, start, size))) {
-      return 0;
-    }
-    transitionTo(State.RECEIVING);
-    in.readIndex(start + size);
-    memory.requestHandled();
-    // The budget may close the connection. It follows the request, because only a handled
-    // ApiVersions shows a node, and a write with acks=0 must not be lost.
-    if (state != State.CLOSED && account.pollChanged()) {
-      connections.onIdentity(this);
-    }
-    return CONTINUE;
-  }
-
-  /// Such a request is skipped once its client has disconnected.
-  private static boolean isRead(short apiId) {
-    return apiId == ApiKeys.FETCH.id
-        || (ApiKeys.hasId(apiId) && ApiDescriptor.of(ApiKeys.forId(apiId)).readOnly());
-  }
-
-  /// @return whether the handler is done with the request
-  private boolean runHandler(ReceiveBuffer in, int start, int size) {
-    if (state == State.RECEIVING) {
-      api = dispatcher.readHeader(in.bytes(), start, size);
-      transitionTo(State.READY);
-    }
-    if (!turns.tryStart(api, in.readableBytes(), context.memory().isShort())) {
-      pauses.awaitTurn();
       return false;
     }
-    Progress progress;
-    if (state == State.SUSPENDED) {
-      progress = dispatcher.resume(in.bytes(), start, size);
-    } else if (dispatcher.decodes() && !memory.mayDecode(size)) {
-      pauses.awaitMemory();
-      return false;
-    } else {
-      responses.onRequest(api.id);
-      isolation.onRequest(api);
-      progress = dispatcher.dispatch(in.bytes(), start, size, activity.lastNanos());
-    }
-    if (progress instanceof Progress.Wait wait) {
-      transitionTo(State.SUSPENDED);
-      pauses.begin(wait.reason());
-    } else if (progress instanceof Progress.Yield) {
-      transitionTo(State.SUSPENDED);
-      pauses.awaitTurn();
-    }
-    if (dispatcher.isFromNode()) {
-      account.markNode();
-    }
-    turns.onHandlerReturned();
-    boolean done = progress instanceof Progress.Done;
-    if (throttle.onReturn(done)) {
-      pauses.maybeThrottle();
-    }
-    return done;
+  }
+
+  @Override
+  public void onIdentityChanged() {
+    connections.onIdentity(this);
   }
 
   @Override
@@ -437,13 +252,14 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
   @Override
   public void closeAfterWrites() {
     if (responses.hasWrites()) {
-      transitionTo(State.CLOSING);
+      toClosing();
     } else {
       close();
     }
   }
 
-  private void logMalformed(@Nullable String problem) {
+  @Override
+  public void logMalformed(@Nullable String problem) {
     context.counters().onMalformed();
     context.warn(LOG, "closing {} ({}): {}", id, software(), problem);
   }
@@ -454,8 +270,7 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
 
   void closeIfIdle() {
     sampleActivity();
-    if (state != State.ADMITTING
-        && activity.isExpired(listener.maxIdleMs(), id, pauses.reasons())) {
+    if (!intake.isAdmitting() && activity.isExpired(listener.maxIdleMs(), id, pauses.reasons())) {
       close();
     }
   }
@@ -477,10 +292,8 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
     if (refused(reason)) {
       context.warn(LOG, "closing {}: {}", id, reason);
     }
-    boolean mayBeCause =
-        api == ApiKeys.INCREMENTAL_ALTER_CONFIGS || api == ApiKeys.ALTER_USER_SCRAM_CREDENTIALS;
-    if (state == State.RECEIVING && mayBeCause && !responses.isEmpty()) {
-      transitionTo(State.CLOSING);
+    if (intake.followsChangeOfCredentials() && !responses.isEmpty()) {
+      toClosing();
     } else if (state != State.CLOSING) {
       close();
     }
@@ -501,54 +314,20 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
     }
   }
 
-  /// As in Kafka, a client that has shut down its output still gets its responses. That cannot be
-  /// told from a disconnect, which must free the connection at once in three cases: it belongs to a
-  /// node, it waits to be served, or its client has given up on a request that is still queued.
-  boolean keepsOpenAfterInput() {
-    boolean gaveUp =
-        responses.queuedRequests() > 0 && context.nanos() - activity.lastNanos() > GIVE_UP_NANOS;
-    return isAuthenticated()
-        && !isNode()
-        && !gaveUp
-        && !pauses.reasons().contains(Pause.NOT_ADMITTED)
-        && !pauses.reasons().contains(Pause.NOT_SERVING);
-  }
-
-  /// Clients may disconnect right after a request whose response they do not need, such as
-  /// LeaveGroup or Produce with `acks=0`. Until those are handled, the connection counts against
-  /// the limits on connections, memory and idle time like an open one.
-  boolean beginDraining() {
-    draining =
-        listener.role() == ListenerRole.BROKER
-            && isAuthenticated()
-            && pauses.reasons().stream().allMatch(Pause::outlastsClient);
-    return draining;
-  }
-
-  void onClose(@Nullable Throwable cause) {
-    if (cause instanceof DirectMemoryFullException) {
-      context.counters().onClosedForMemory(1);
-      context.warn(LOG, "closing {}: {}", id, cause.getMessage());
-    } else if (cause instanceof SSLException) {
-      String reason = "TLS has failed: " + cause.getMessage();
-      if (reason.contains("TOO_MANY_KEY_UPDATES")) {
-        reason +=
-            ". A Java client has renewed its keys, and will reconnect. See docs/secure/tls.md";
-      }
-      if (refused(reason)) {
-        context.warn(LOG, "closing {}: {}", id, reason);
-      }
-    } else if (cause != null) {
-      LOG.debug("{} is gone", id, cause);
+  private void toClosing() {
+    if (state == State.OPEN) {
+      state = State.CLOSING;
+      intake.stop();
     }
-    toClosed();
   }
 
-  private void toClosed() {
+  /// The transport is closed.
+  void toClosed() {
     if (isClosed()) {
       return;
     }
-    transitionTo(State.CLOSED);
+    state = State.CLOSED;
+    intake.stop();
     pauses.close();
     if (whenClosed != null) {
       whenClosed.values().forEach(Runnable::run);
@@ -613,7 +392,7 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
   }
 
   boolean isDraining() {
-    return draining;
+    return intake.isDraining();
   }
 
   boolean isAuthenticated() {
@@ -622,6 +401,10 @@ public final class WireConnection implements RequestChannel, ConnectionBudget.Me
 
   boolean hasCertificate() {
     return authenticator.hasCertificate();
+  }
+
+  RequestIntake intake() {
+    return intake;
   }
 
   Admission admission() {

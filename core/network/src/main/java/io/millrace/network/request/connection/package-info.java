@@ -1,11 +1,12 @@
 /// Connections of clients: requests are cut out of the bytes that arrive, go to their handlers, and
 /// are answered in order.
 ///
-/// [WireConnection] is one connection's state machine. None of its parts depends on it:
+/// [WireConnection] is one connection. None of its parts depends on it:
 ///
 /// | class | decides |
 /// |---|---|
 /// | [Admission], [Authenticator] | whether the connection is let in, and who its client is |
+/// | [RequestIntake] | the next step of the request at the front of the buffer |
 /// | [RequestReader] | whether the buffer begins with a whole request of a valid size |
 /// | [ClientAccount] | the application that is charged |
 /// | [ConnectionMemory] | whether there is memory for a request or response |
