@@ -45,7 +45,7 @@ public final class ImageLoader implements RaftClient.Listener<ApiMessageAndVersi
   private final BiConsumer<String, Throwable> onFault;
   private final SupportedConfigChecker supportedConfigs;
   private final MetadataBatchLoader batches;
-  private final SettingsInDelta settings = new SettingsInDelta();
+  private final DeltaCuts cuts = new DeltaCuts();
   private final KRaftMetadataCache cache;
   private final List<ImageListener> listeners = new ArrayList<>();
   private LeaderAndEpoch leader = LeaderAndEpoch.UNKNOWN;
@@ -139,15 +139,15 @@ public final class ImageLoader implements RaftClient.Listener<ApiMessageAndVersi
     loadedEnd = new OffsetAndEpoch(batch.lastOffset() + 1, batch.epoch());
     List<ApiMessageAndVersion> records = batch.records();
     int from = 0;
-    int cut = settings.nextCut(records, from, loaded);
+    int cut = cuts.nextCut(records, from, loaded);
     while (cut < records.size()) {
       if (cut > from) {
         batches.loadBatch(part(batch, from, cut, 0), leader);
       }
       batches.maybeFlushBatches(leader, cut == 0);
-      settings.clear();
+      cuts.clear();
       from = cut;
-      cut = settings.nextCut(records, from, loaded);
+      cut = cuts.nextCut(records, from, loaded);
     }
     batches.loadBatch(
         from == 0 ? batch : part(batch, from, records.size(), batch.sizeInBytes()), leader);
@@ -237,7 +237,7 @@ public final class ImageLoader implements RaftClient.Listener<ApiMessageAndVersi
 
   private void onLoaded(MetadataDelta delta, MetadataImage next, LoaderManifest manifest) {
     loaded = next;
-    settings.clear();
+    cuts.clear();
     if (published) {
       publish(delta, next, manifest);
     } else if (isCaughtUp()) {

@@ -15,8 +15,8 @@ import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.jspecify.annotations.Nullable;
 
-/// Which topics got settings since the last image was made, so that an image is made before one of
-/// them is removed.
+/// Finds the records before which an image must be made, because Kafka would apply them wrongly in
+/// one delta with earlier ones.
 ///
 /// Kafka's `ConfigurationsDelta` removes with a topic the settings that the image before the delta
 /// has, but not those that the same delta brought (4.4.0): a node that meets both in one delta, as
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// topic of that name. Its peers would not. [UsersInDelta] needs such cuts too.
 ///
 /// Belongs to the loop `metadata`.
-final class SettingsInDelta {
+final class DeltaCuts {
 
   private final Set<String> set = new HashSet<>();
   private final Map<Uuid, String> created = new HashMap<>();
