@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The periodic tasks of one log directory, on its own workers. Tasks that run every few seconds
 /// visit only [ActiveLogs]. Those that depend on the passage of time visit all logs, every few
@@ -281,26 +280,27 @@ final class DirectoryDuties {
     if (guardian == null) {
       return;
     }
-    long[] postponedEnd = {-1};
-    guardian.guarded(log -> {
-      if (space.isLow()
-          || log.removal().listener().erasesTrimmed()
-          || log.futureSegment() != null) {
-        log.rollIfTrimmed();
-      }
-      long limit = guardian.retentionLimit();
-      long verified = log.retention(now, limit).verifiedLimit();
-      if (verified < limit) {
-        unverified.add(entry);
-      }
-      postponedEnd[0] = log.retention(now, verified).begin();
-      if (postponedEnd[0] < 0) {
-        removeFiles(entry, log, log.retention(now, verified).apply());
-      }
-    });
-    if (postponedEnd[0] >= 0) {
+    Long postponedEnd =
+        guardian.compute(log -> {
+          if (space.isLow()
+              || log.removal().listener().erasesTrimmed()
+              || log.futureSegment() != null) {
+            log.rollIfTrimmed();
+          }
+          long limit = guardian.retentionLimit();
+          long verified = log.retention(now, limit).verifiedLimit();
+          if (verified < limit) {
+            unverified.add(entry);
+          }
+          long end = log.retention(now, verified).begin();
+          if (end < 0) {
+            removeFiles(entry, log, log.retention(now, verified).apply());
+          }
+          return end;
+        });
+    if (postponedEnd != null && postponedEnd >= 0) {
       entry.writeSnapshots();
-      finishRetention(entry, guardian, now, postponedEnd[0]);
+      finishRetention(entry, guardian, now, postponedEnd);
     }
   }
 
@@ -308,19 +308,19 @@ final class DirectoryDuties {
   /// failure.
   private void finishRetention(LogEntry entry, LogOwner guardian, long now, long end)
       throws IOException {
-    RemovalListener[] listener = {RemovalListener.NONE};
-    Retention.@Nullable Announcement[] announced = new Retention.Announcement[1];
-    guardian.guarded(log -> {
-      Retention retention = log.retention(now, postponedLimit(guardian, log, now, end));
-      if (log.config().syncsBeforeAck()) {
-        announced[0] = retention.announce();
-        listener[0] = log.removal().listener();
-      } else {
-        removeFiles(entry, log, retention.apply());
-      }
-    });
-    if (announced[0] instanceof Retention.Announcement deletion) {
-      listener[0].sync();
+    record Announced(Retention.Announcement deletion, RemovalListener listener) {}
+    Announced announced =
+        guardian.compute(log -> {
+          Retention retention = log.retention(now, postponedLimit(guardian, log, now, end));
+          if (!log.config().syncsBeforeAck()) {
+            removeFiles(entry, log, retention.apply());
+            return null;
+          }
+          return new Announced(retention.announce(), log.removal().listener());
+        });
+    if (announced != null) {
+      Retention.Announcement deletion = announced.deletion();
+      announced.listener().sync();
       if (deletion.emptiesLog()) {
         FlushQueue.flush(entry, true);
       }
