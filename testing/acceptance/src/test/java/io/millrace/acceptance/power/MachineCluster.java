@@ -45,7 +45,6 @@ final class MachineCluster implements Endpoint, AutoCloseable {
       group.share.session.timeout.ms=6000
       log.cleaner.backoff.ms=200
       log.retention.check.interval.ms=200
-      warm.up.enable=false
       """;
 
   private final SmallDisk namespace = SmallDisk.privilegedNamespace();
