@@ -19,7 +19,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/// Actions of `docs/internals/interventions.md` trigger needlessly, and cost what that page says.
+/// Actions trigger needlessly, and cost what `docs/differences.md#actions-that-can-be-needless`
+/// says.
 /// The timers are the defaults.
 public final class InterventionCostScenes {
   private final SteadyCluster stage;
