@@ -10,6 +10,12 @@
 /// has written differently affects only its readers.
 ///
 /// Control-plane dialect.
+///
+/// Each owner declares the codecs of its table, because the core would otherwise depend on the
+/// features' row types. To add a table, register it, declare its `MetadataTable` in its owner, and
+/// add a row to `metadata-rows.jsonl`. `MetadataTablesTest` fails without that row, and whenever an
+/// encoding changes. A value that may exceed the 32 KB of a row needs a `ChunkedTable`.
+/// `LinkUpdate` carries puts to the controller, which applies all of them or none.
 @NullMarked
 package io.millrace.metadata.table;
 
