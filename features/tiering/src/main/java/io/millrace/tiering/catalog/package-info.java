@@ -12,6 +12,15 @@
 /// A batch is a compare-and-set. It names the offset up to which its writer had read, and counts
 /// only where no other record of the same partition came between. So a former leader, or a request
 /// that arrives late, does no harm. [io.millrace.tiering.catalog.SegmentRecords] has the format.
+///
+/// ## Every broker reads the whole topic
+///
+/// A new replica therefore knows its segments immediately, at the cost of memory for all segments
+/// on each broker. The leader of a metadata partition removes the objects of deleted topics. It
+/// also deletes the records before the oldest live segment, which shortens startup.
+///
+/// Brokers detect a loss of records while they run, by the leader epoch and the log start offset of
+/// their fetches.
 @NullMarked
 package io.millrace.tiering.catalog;
 
