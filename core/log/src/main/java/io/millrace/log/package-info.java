@@ -29,6 +29,27 @@
 ///
 /// Called by `metadata` (Raft's log), `replication` (partitions) and `server` (assembly). Uses only
 /// `runtime` and the vocabulary of kafka-clients.
+///
+/// ## Lost files
+///
+/// **Lost bytes become a corrupt range.** `SegmentInventory` finds them by the folder's manifest.
+/// The file is padded with zeros to its recorded size, and repaired in place. If the only replica
+/// loses its last segment, those offsets become a corrupt range too, and appends continue after it.
+///
+/// **Without a manifest, a start looks for missing offsets between flushed segments**
+/// (`OffsetGap`), as after an upgrade. They count as lost unless the topic's policy, the cleaner's
+/// checkpoint or the adjacent segments show compaction.
+///
+/// **A log start offset that only absent files suggest is compared with the other replicas**
+/// (`LogHead`, `HeadComparison`). Enabling tiering withdraws such an offset, and the leader then
+/// searches the replicas for the earlier records. Retention leaves evidence: the checkpoint, the
+/// manifest, renamed files (unless compaction may have left them) or the first leader epoch.
+/// Without any, the offset is not checkpointed, and the log counts as not closed. If a fetch shows
+/// that another replica has earlier records, the start offset is lowered and the gap becomes a
+/// corrupt range. A leader does this before it responds, so the follower deletes nothing. A tiered
+/// log may begin before its files, so there a lost first segment is recognized by its remaining
+/// indexes. Without them, the leader finds a gap before its files, and asks the other replicas for
+/// it (`ReplicaSearch`).
 @NullMarked
 package io.millrace.log;
 
