@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// `docs/internals/kafka-libraries.md` lists exactly the production classes that rely on Kafka's
-/// internals.
+/// `core/KAFKA.md` and `docs/internals/kafka-libraries.md` list exactly the production classes that
+/// rely on Kafka's internals.
 class KafkaInternalsTest {
 
   private static final Path ROOT = Path.of("../..");
@@ -196,7 +196,9 @@ class KafkaInternalsTest {
   }
 
   private static String section(String heading) throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/internals/kafka-libraries.md"));
+    String page =
+        Files.readString(ROOT.resolve("core/KAFKA.md"))
+            + Files.readString(ROOT.resolve("docs/internals/kafka-libraries.md"));
     return matches("(?s)\n## " + heading + "\n(.*?)(?:\n## |\\z)", page).getFirst();
   }
 
