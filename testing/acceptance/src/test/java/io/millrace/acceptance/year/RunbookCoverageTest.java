@@ -57,7 +57,7 @@ class RunbookCoverageTest {
       Set.of(
           "operate/balance.md#The balancer",
           "operate/recovery.md#Recovery",
-          "operate/upgrade.md#A restarted broker",
+          "operate/failure-detection.md#A restarted broker",
           "secure/cluster.md#Secure a new cluster");
 
   private final Map<String, String> sections = Runbook.sections();
