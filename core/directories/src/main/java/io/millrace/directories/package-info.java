@@ -18,6 +18,8 @@
 /// kernel reuses them. Data in a container's own file system is trusted only if the host has
 /// unmounted no disk since. Without information in `/sys`, the node assumes a power failure.
 ///
+/// ## Idle logs
+///
 /// **Logs announce their use.** The first append, read or role change after a quiet period puts a
 /// log into its directory's active set. This costs one field test per request. The rotating file
 /// audit also reactivates any log with pending work, so a missing announcement only delays it.

@@ -1,10 +1,10 @@
 /// Explores thread schedules, which the single-threaded simulator cannot.
 ///
-/// The simulator has one thread, so it cannot find races. The module `concurrency` runs small
-/// scenarios on real threads under Fray, which chooses the next thread at each synchronization and
-/// at each field access of the class under test. A scenario must pass 200 schedules
-/// (`-Dconcurrency.schedules`), and must fail once the class's monitors and locks are removed. It
-/// runs with `-Dacceptance=true` on Linux x86-64, and only a slice of CI removes the locks.
+/// The module `concurrency` runs small scenarios on real threads under Fray, which chooses the next
+/// thread at each synchronization and at each field access of the class under test. A scenario must
+/// pass 200 schedules (`-Dconcurrency.schedules`), and must fail once the class's monitors and
+/// locks are removed. It runs with `-Dacceptance=true` on Linux x86-64, and only a slice of CI
+/// removes the locks.
 ///
 /// | choice | alternative | reason |
 /// |---|---|---|

@@ -7,6 +7,8 @@
 /// Whatever is wrong comes out as an [UnreadableBatchException]: errors that a codec's library
 /// throws, its missing native code among them, cost this one batch.
 ///
+/// A batch is validated on one of two paths:
+///
 /// | path | batches | method |
 /// |---|---|---|
 /// | the connection's loop, before the partition's guard | up to 32 times their size, within 64 KiB to 1 MiB; 2 MiB per request and turn | `Decompressor` writes to a pooled buffer with reused native decoders, and `RecordWalk` reads it in place |

@@ -31,12 +31,13 @@
 ///
 /// ## Logs in doubt
 ///
-/// A marker file carries the doubt over restarts. A stale log first truncates its uncommitted
-/// records if a follower has others there, from a later leader epoch. A copy continues after a
-/// metadata change or a new leader epoch. If its connection fails, the wait for that replica starts
-/// again. File copies are recognized by their creation time, which copy tools cannot preserve. A
-/// restore in place, such as `rsync -a --inplace`, leaves a checkpoint whose modification time
-/// precedes its creation. A copied directory registers as uncleanly stopped.
+/// An elected replica whose log may be outdated first compares it with the others (decision 38). A
+/// marker file carries the doubt over restarts. A stale log first truncates its uncommitted records
+/// if a follower has others there, from a later leader epoch. A copy continues after a metadata
+/// change or a new leader epoch. If its connection fails, the wait for that replica starts again.
+/// File copies are recognized by their creation time, which copy tools cannot preserve. A restore
+/// in place, such as `rsync -a --inplace`, leaves a checkpoint whose modification time precedes its
+/// creation. A copied directory registers as uncleanly stopped.
 ///
 /// ## Evidence
 ///

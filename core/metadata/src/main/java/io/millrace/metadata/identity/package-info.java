@@ -1,6 +1,9 @@
 /// Checks that a node's directories belong to this cluster, are current, and are used by one
 /// process only. Raft assumes all three; restores, new disks and copies break them (decision 37).
 ///
+/// An active controller that finds no incarnation id writes one (`ClusterIncarnation`). A client
+/// gets it by sending tagged field 10003 with DescribeCluster.
+///
 /// ## Shortcuts and their checks
 ///
 /// | difference | assumption | check |
@@ -22,9 +25,6 @@
 ///
 /// The other differences in administration and configuration are stricter than Kafka, or do not
 /// affect stored data.
-///
-/// An active controller that finds no incarnation id writes one (`ClusterIncarnation`). A client
-/// gets it by sending tagged field 10003 with DescribeCluster.
 @NullMarked
 package io.millrace.metadata.identity;
 

@@ -19,8 +19,8 @@
 /// on each broker. The leader of a metadata partition removes the objects of deleted topics. It
 /// also deletes the records before the oldest live segment, which shortens startup.
 ///
-/// Brokers detect a loss of records while they run, by the leader epoch and the log start offset of
-/// their fetches.
+/// Brokers detect a loss of catalog records while they run, by the leader epoch and the log start
+/// offset of their fetches.
 @NullMarked
 package io.millrace.tiering.catalog;
 

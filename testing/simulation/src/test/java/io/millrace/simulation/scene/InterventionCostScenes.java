@@ -20,8 +20,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /// Actions trigger needlessly, and cost what `docs/differences.md#actions-that-can-be-needless`
-/// says.
-/// The timers are the defaults.
+/// says. The timers are the defaults.
 public final class InterventionCostScenes {
   private final SteadyCluster stage;
   private final ClusterClient client;

@@ -1,8 +1,9 @@
 /// Implements [io.millrace.runtime.DiskMonitor] for real threads. Decision 47 explains the design.
 ///
-/// Each call costs a yield and a copy of at most 32 KiB. A larger write copies its first pages, and
-/// takes two system calls. A yield with interpreted frames on the stack is slower and allocates, so
-/// the launcher has the loop's outermost method compiled early.
+/// A connection loop yields for a disk call, and its carrier thread makes the call. Each call costs
+/// a yield and a copy of at most 32 KiB. A larger write copies its first pages, and takes two
+/// system calls. A yield with interpreted frames on the stack is slower and allocates, so the
+/// launcher has the loop's outermost method compiled early.
 ///
 /// The JDK has no public scheduler interface, so the launcher opens `java.lang` and
 /// `jdk.internal.vm`. Without that, or without epoll, a loop hands each call to a helper thread:
