@@ -195,6 +195,19 @@ final class Comparison {
   }
 
   private List<RunLog> run(RowSpec row, List<BrokerUnderTest> brokers) throws IOException {
+    List<RunLog> logs = pass(row, brokers);
+    for (int pass = 2; pass <= options.passes; pass++) {
+      List<RunLog> more =
+          pass % 2 == 0 ? pass(row, brokers.reversed()).reversed() : pass(row, brokers);
+      for (int i = 0; i < logs.size(); i++) {
+        more.get(i).runs().forEach(logs.get(i)::add);
+        more.get(i).failures().forEach(logs.get(i)::fail);
+      }
+    }
+    return logs;
+  }
+
+  private List<RunLog> pass(RowSpec row, List<BrokerUnderTest> brokers) throws IOException {
     List<Seat> seats = brokers.stream().map(broker -> new Seat(row, broker)).toList();
     if (!row.has(Trait.SEQUENTIAL) || alternates(row)) {
       play(row, seats);

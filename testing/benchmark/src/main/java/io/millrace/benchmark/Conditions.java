@@ -32,12 +32,21 @@ final class Conditions {
 
   private Conditions() {}
 
-  /// The variables and options that make a broker's JVM differ from the shipped one.
+  /// The variables and options that make a broker differ from the shipped one.
   static List<String> overrides(Options options, Map<String, String> environment) {
     List<String> overrides = new ArrayList<>(JVM_VARIABLES);
     overrides.removeIf(name -> environment.getOrDefault(name, "").isBlank());
     if (!options.jvmOptions.isEmpty()) {
       overrides.add("--jvm-opts");
+    }
+    if (options.writeCaching) {
+      overrides.add("--write-caching");
+    }
+    if (options.syncMs != null) {
+      overrides.add("--sync-ms " + options.syncMs);
+    }
+    if (options.iops != null) {
+      overrides.add("--iops " + options.iops);
     }
     return overrides;
   }

@@ -1,6 +1,7 @@
 package io.millrace.benchmark;
 
 import io.millrace.benchmark.broker.BrokerUnderTest;
+import io.millrace.benchmark.broker.FaultyDisk;
 import io.millrace.benchmark.broker.FloorBroker;
 import io.millrace.benchmark.broker.KafkaBroker;
 import io.millrace.benchmark.broker.KafkaLibrary;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /// The brokers that compete, and the directory in which their data lie while they do.
@@ -21,10 +23,14 @@ final class Field implements AutoCloseable {
   private static final String NONE = "none";
   private static final String KAFKA = "kafka";
 
+  private static final String WRITE_CACHING = "write.caching=true\n";
+
+  private final Options options;
   private final Path directory;
   private final List<BrokerUnderTest> brokers = new ArrayList<>();
 
-  private Field(Path directory) {
+  private Field(Path directory, Options options) {
+    this.options = options;
     this.directory = directory;
   }
 
@@ -32,17 +38,20 @@ final class Field implements AutoCloseable {
   static Field prepare(Options options) throws IOException {
     Path parent = options.dir == null ? Path.of(System.getProperty("java.io.tmpdir")) : options.dir;
     Files.createDirectories(parent);
-    Field field = new Field(Files.createTempDirectory(parent.toAbsolutePath(), "millrace-bench-"));
+    Field field =
+        new Field(Files.createTempDirectory(parent.toAbsolutePath(), "millrace-bench-"), options);
     Children.deleteOnExit(field.directory);
     try {
       if (!options.millrace.equals(NONE)) {
-        field.add(millrace("millrace", options.millrace, options, field));
+        field.addMillrace("millrace", options.millrace, field.settings());
       }
       for (String against : options.against) {
         if (against.equals(KAFKA)) {
           field.add(KafkaBroker.prepare(library(options), field.home(KAFKA), options.jvmOptions));
+        } else if (against.equals(Report.CACHING)) {
+          field.addMillrace(Report.CACHING, options.millrace, WRITE_CACHING);
         } else if (!against.equals(NONE)) {
-          field.add(millrace(Report.OTHER_BUILD, against, options, field));
+          field.addMillrace(Report.OTHER_BUILD, against, field.settings());
         }
       }
       return field;
@@ -58,26 +67,39 @@ final class Field implements AutoCloseable {
 
   /// Whether two builds of Millrace compete, whose differences are small.
   boolean hasTwoBuilds() {
-    return brokers.size() == 2 && brokers.getLast().name().equals(Report.OTHER_BUILD);
+    return brokers.size() == 2 && Report.isVariant(brokers.getLast().name());
   }
 
   boolean comparesBuilds() {
-    return brokers.stream().anyMatch(it -> it.name().equals(Report.OTHER_BUILD));
+    return brokers.stream().anyMatch(it -> Report.isVariant(it.name()));
   }
 
   /// A floor for one row, which the caller closes.
   BrokerUnderTest floor() throws IOException {
-    return FloorBroker.prepare(home("floor"));
+    return withDisks(FloorBroker.prepare(home("floor"), settings()));
   }
 
   Path directory() {
     return directory;
   }
 
-  private static BrokerUnderTest millrace(String name, String command, Options options, Field field)
-      throws IOException {
+  private String settings() {
+    return options.writeCaching ? WRITE_CACHING : "";
+  }
+
+  private BrokerUnderTest withDisks(BrokerUnderTest make) throws IOException {
+    if (options.emulatesDisks()) {
+      new FaultyDisk(make)
+          .emulate(
+              Objects.requireNonNullElse(options.syncMs, 0),
+              Objects.requireNonNullElse(options.iops, 0));
+    }
+    return make;
+  }
+
+  private void addMillrace(String name, String command, String settings) throws IOException {
     System.err.println("bench: preparing " + command);
-    return MillraceBroker.prepare(name, Path.of(command), field.home(name), options.jvmOptions);
+    add(MillraceBroker.prepare(name, Path.of(command), home(name), options.jvmOptions, settings));
   }
 
   private static KafkaLibrary library(Options options) throws IOException {
@@ -93,8 +115,8 @@ final class Field implements AutoCloseable {
     return Files.createDirectories(directory.resolve(name));
   }
 
-  private void add(BrokerUnderTest broker) {
-    brokers.add(broker);
+  private void add(BrokerUnderTest broker) throws IOException {
+    brokers.add(withDisks(broker));
   }
 
   @Override

@@ -98,9 +98,14 @@ public final class Main implements Callable<Integer> {
       return 0;
     }
     long kafkas = options.against.stream().filter("kafka"::equals).count();
-    if (kafkas > 1 || options.against.size() - kafkas > 1) {
+    long caching = options.against.stream().filter(Report.CACHING::equals).count();
+    if (kafkas > 1 || caching > 1 || options.against.size() - kafkas - caching > 1) {
       throw new ParameterException(
-          spec.commandLine(), "--against takes kafka and one path at most");
+          spec.commandLine(), "--against takes kafka, caching and one path at most");
+    }
+    if (options.passes < 1 || (options.passes > 1 && options.publish != null)) {
+      throw new ParameterException(
+          spec.commandLine(), "--passes must be at least 1, and exactly 1 with --publish");
     }
     if (options.checksRelease() && !hasTwoBuilds()) {
       throw new ParameterException(

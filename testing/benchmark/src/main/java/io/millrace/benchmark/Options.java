@@ -67,9 +67,33 @@ public final class Options {
       defaultValue = "kafka",
       paramLabel = "BROKER",
       description =
-          "kafka, none, or the path of another millrace command (default: kafka)."
-              + " Repeat it for Kafka and a path.")
+          "kafka, caching (this build with write.caching=true), none, or the path of another"
+              + " millrace command (default: kafka). It may be repeated.")
   List<String> against = new ArrayList<>();
+
+  @Option(
+      names = "--write-caching",
+      description = "Set write.caching=true for every Millrace and for the floor.")
+  boolean writeCaching;
+
+  @Option(
+      names = "--sync-ms",
+      paramLabel = "MS",
+      description = "Make each sync take this long, and count the syncs; 0 only counts. Needs cc.")
+  @Nullable Integer syncMs;
+
+  @Option(
+      names = "--iops",
+      paramLabel = "N",
+      description = "Limit each node's disk to this many write operations a second. Needs cc.")
+  @Nullable Integer iops;
+
+  @Option(
+      names = "--passes",
+      paramLabel = "N",
+      description =
+          "Repeat each row with new nodes, in reverse order every other time (default: 1).")
+  Integer passes = 1;
 
   @Option(
       names = "--no-floor",
@@ -175,6 +199,10 @@ public final class Options {
   boolean namesRow(String row, List<String> all) {
     return rows.stream()
         .anyMatch(name -> all.contains(name) ? row.equals(name) : row.startsWith(name));
+  }
+
+  boolean emulatesDisks() {
+    return syncMs != null || iops != null;
   }
 
   /// Whether `--check` has no file.

@@ -162,7 +162,11 @@ public final class BrokerUnderTest implements AutoCloseable {
 
   /// The same with settings of its own.
   BrokerCluster cluster(String directory, int nodes, ClusterSettings settings) throws IOException {
-    return product.cluster(node.dir().resolve(directory), nodes, settings);
+    BrokerCluster cluster = product.cluster(node.dir().resolve(directory), nodes, settings);
+    for (int id = 1; id <= nodes; id++) {
+      cluster.node(id).addEnvironment(addedEnvironment);
+    }
+    return cluster;
   }
 
   /// Starts it unless it runs.

@@ -18,10 +18,15 @@ public final class FloorBroker {
   private FloorBroker() {}
 
   public static BrokerUnderTest prepare(Path directory) throws IOException {
+    return prepare(directory, "");
+  }
+
+  /// @param settings lines of `server.properties`
+  public static BrokerUnderTest prepare(Path directory, String settings) throws IOException {
     return new Product(
             NAME,
             "a trivial program that moves the same bytes",
-            "",
+            settings,
             false,
             (cluster, node, _) -> command(cluster, node))
         .standalone(directory);

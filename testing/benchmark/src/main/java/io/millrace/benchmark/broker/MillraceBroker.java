@@ -26,14 +26,17 @@ public final class MillraceBroker {
   private MillraceBroker() {}
 
   /// Writes the configuration below `directory`, starts once, and says how to start again.
+  ///
+  /// @param settings more lines of `server.properties`
   public static BrokerUnderTest prepare(
-      String name, Path command, Path directory, List<String> moreJvmFlags) throws IOException {
+      String name, Path command, Path directory, List<String> moreJvmFlags, String settings)
+      throws IOException {
     if (!Files.isExecutable(command)) {
       throw new IOException(
           command + " is not a program: give the millrace command of a checkout or distribution");
     }
     makeAotCache(command, Files.createDirectories(directory));
-    Product script = product(name, command, List.of(command.toAbsolutePath().toString()));
+    Product script = product(name, command, settings, List.of(command.toAbsolutePath().toString()));
     try (BrokerUnderTest first = script.standalone(directory)) {
       if (!moreJvmFlags.isEmpty()) {
         first.addEnvironment(Map.of("MILLRACE_OPTS", String.join(" ", moreJvmFlags)));
@@ -43,16 +46,17 @@ public final class MillraceBroker {
       List<String> jvm = commandLine(serving.pid());
       serving.destroy();
       serving.onExit().orTimeout(1, TimeUnit.MINUTES).join();
-      return first.startedBy(product(name, command, jvm.subList(0, jvm.lastIndexOf("start"))), jvm);
+      return first.startedBy(
+          product(name, command, settings, jvm.subList(0, jvm.lastIndexOf("start"))), jvm);
     }
   }
 
-  private static Product product(String name, Path command, List<String> program)
+  private static Product product(String name, Path command, String settings, List<String> program)
       throws IOException {
     return new Product(
         name,
         "Millrace, " + command,
-        Product.resource("millrace.properties"),
+        Product.resource("millrace.properties") + settings,
         true,
         (_, node, format) ->
             Stream.of(

@@ -80,7 +80,9 @@ final class Appends {
       ByteBuf frame, NodeState state, @Nullable Response response, List<Replica> appended)
       throws IOException {
     ByteBuffer in = Request.body(frame, WIRE);
-    WIRE.skipString().skip(Short.BYTES + Integer.BYTES); // transactional id, acks, time-out
+    WIRE.skipString(); // transactional id
+    boolean isSynced = in.getShort() == -1; // acks
+    WIRE.skip(Integer.BYTES); // time-out
     int topics = WIRE.length();
     if (response != null) {
       response.putLength(topics);
@@ -94,7 +96,11 @@ final class Appends {
       for (; partitions > 0; partitions--) {
         Replica replica = state.replica(topicId, in.getInt());
         int length = WIRE.length();
-        long offset = replica.append(in.slice(in.position(), length));
+        ByteBuffer batch = in.slice(in.position(), length);
+        long offset = replica.append(batch);
+        if (isSynced) {
+          state.journal().add(replica, batch.rewind());
+        }
         WIRE.skip(length).skipTags();
         if (response != null) {
           appended.add(replica);

@@ -29,6 +29,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -63,7 +64,8 @@ public final class FloorNode {
         Integer.parseInt(settings.getProperty("node.id")) - 1,
         ports(args[1]),
         ports(args[2]),
-        Path.of(settings.getProperty("log.dirs")));
+        Path.of(settings.getProperty("log.dirs")),
+        !Boolean.parseBoolean(settings.getProperty("write.caching")));
   }
 
   private static List<Integer> ports(String list) {
@@ -84,15 +86,18 @@ public final class FloorNode {
   }
 
   /// Clients are served only when all other nodes are connected. A failed flush ends the process.
-  private void run(int self, List<Integer> clientPorts, List<Integer> peerPorts, Path directory)
+  private void run(
+      int self, List<Integer> clientPorts, List<Integer> peerPorts, Path directory, boolean syncs)
       throws IOException, InterruptedException {
     var flusher = new Flusher(directory);
-    var state = new NodeState(directory, clientPorts, flusher);
+    var journal = new Journal(directory, loop.next(), syncs);
+    Thread.ofPlatform().name("journal").daemon().start(() -> runOrExit(journal));
+    var state = new NodeState(directory, clientPorts, flusher, journal);
     listen(peerPorts.get(self), _ -> new LeaderConnection(state)).config().setAutoRead(true);
     List<FollowerConnection> replicas = connectToOthers(self, peerPorts, false);
     List<FollowerConnection> peers = new ArrayList<>(replicas);
     List<FollowerConnection> nodes = new ArrayList<>();
-    var followers = new Followers(replicas, new Turn(loop.next(), peers));
+    var followers = new Followers(replicas, new Turn(loop.next(), peers), journal);
     var transactions = new Transactions(state, self, nodes, followers);
     Channel clients =
         listen(
@@ -102,6 +107,15 @@ public final class FloorNode {
     peers.addAll(nodes);
     clients.config().setAutoRead(true);
     flusher.run();
+  }
+
+  private static void runOrExit(Journal journal) {
+    try {
+      journal.run();
+    } catch (IOException | InterruptedException | ExecutionException e) {
+      System.err.println("floor: cannot sync: " + e);
+      System.exit(1);
+    }
   }
 
   /// The listener accepts no connection until it is set to read.

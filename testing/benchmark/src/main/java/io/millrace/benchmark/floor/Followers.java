@@ -4,9 +4,10 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 
 /// Replicates the requests that this node has applied as a leader.
-record Followers(List<FollowerConnection> connections, Turn turn) {
+record Followers(List<FollowerConnection> connections, Turn turn, Journal journal) {
 
-  /// @param then runs when all nodes have applied the request, and its batches are committed
+  /// @param then runs when all nodes have applied and synced the request, and its batches are
+  ///   committed
   void replicate(ByteBuf frame, List<Replica> appended, Runnable then) {
     var commit =
         new Countdown(
@@ -15,7 +16,7 @@ record Followers(List<FollowerConnection> connections, Turn turn) {
               appended.forEach(Replica::commitNextBatch);
               then.run();
             });
-    commit.run();
+    journal.afterSync(commit);
     for (FollowerConnection follower : connections) {
       follower.forward(frame, commit);
     }

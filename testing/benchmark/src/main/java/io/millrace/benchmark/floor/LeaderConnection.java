@@ -6,7 +6,8 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.IOException;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/// The follower's end of a connection: applies each forwarded request, and acknowledges it.
+/// The follower's end of a connection: applies each forwarded request, and acknowledges it after
+/// the sync.
 final class LeaderConnection extends SimpleChannelInboundHandler<ByteBuf> {
   private final NodeState state;
   private int applied;
@@ -28,8 +29,10 @@ final class LeaderConnection extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
     if (applied > 0) {
-      context.writeAndFlush(
-          context.alloc().directBuffer(applied).writeZero(applied), context.voidPromise());
+      ByteBuf acknowledgements = context.alloc().directBuffer(applied).writeZero(applied);
+      state
+          .journal()
+          .afterSync(() -> context.writeAndFlush(acknowledgements, context.voidPromise()));
       applied = 0;
     }
   }

@@ -85,6 +85,7 @@ final class NodeState {
 
   private final Path directory;
   private final Flusher flusher;
+  private final Journal journal;
   private final List<Integer> ports;
   private final Map<String, MetadataResponseData.MetadataResponseTopic> topics = new HashMap<>();
   private final Map<Uuid, List<Replica>> replicas = new HashMap<>();
@@ -92,7 +93,9 @@ final class NodeState {
   private final List<Replica> coordinatorLogs;
 
   /// @param ports of all nodes' client listeners, in the order of their ids
-  NodeState(Path directory, List<Integer> ports, Flusher flusher) throws IOException {
+  NodeState(Path directory, List<Integer> ports, Flusher flusher, Journal journal)
+      throws IOException {
+    this.journal = journal;
     this.flusher = flusher;
     this.directory = directory;
     this.ports = ports;
@@ -105,6 +108,10 @@ final class NodeState {
   /// @param key the hash of a group id or a transactional id, or the producer id of the latter
   Replica coordinatorLog(long key) {
     return coordinatorLogs.get(Utils.abs((int) key) % COORDINATOR_PARTITIONS);
+  }
+
+  Journal journal() {
+    return journal;
   }
 
   private Group group(String id) {

@@ -7,6 +7,7 @@ import io.netty.channel.FileRegion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -170,6 +171,16 @@ final class Replica {
       end++;
     }
     return end;
+  }
+
+  /// Returns false if the topic has been deleted. Any thread.
+  boolean sync() throws IOException {
+    try {
+      file.force(false);
+      return true;
+    } catch (ClosedChannelException _) {
+      return false;
+    }
   }
 
   void close() throws IOException {

@@ -17,6 +17,8 @@ public final class Meter {
   private final Supplier<List<Long>> pids;
   private final Map<Long, Long> allocatedBefore = new HashMap<>();
   private final Map<Long, ProcessSnapshot> before = new HashMap<>();
+  private final Map<Long, Double> syncsBefore = new HashMap<>();
+  private final double deviceBytesBefore;
   private final ThreadCpu threadsBefore;
   private final OtherWork otherWork;
   private final long clientBefore;
@@ -34,6 +36,8 @@ public final class Meter {
     otherWork = new OtherWork();
     threadsBefore = ThreadCpu.of(pids.get());
     pids.get().forEach(pid -> before.put(pid, ProcessSnapshot.of(pid)));
+    pids.get().forEach(pid -> syncsBefore.put(pid, DiskWork.syncsOf(pid)));
+    deviceBytesBefore = DiskWork.deviceBytes(pids.get());
     clientBefore = ProcessSnapshot.cpuTicks(SELF);
     nanosBefore = System.nanoTime();
   }
@@ -50,14 +54,17 @@ public final class Meter {
     long switches = 0;
     long peakRssKb = 0;
     long rssKb = 0;
+    double syncs = 0;
     for (long pid : pids.get()) {
       ProcessSnapshot first = before.getOrDefault(pid, NOT_STARTED);
       ProcessSnapshot last = ProcessSnapshot.of(pid);
       ticks += last.cpuTicks() - first.cpuTicks();
+      syncs += DiskWork.syncsOf(pid) - syncsBefore.getOrDefault(pid, 0.0);
       switches += last.switchesSince(first);
       peakRssKb = Math.max(peakRssKb, last.peakRssKb());
       rssKb = Math.max(rssKb, last.rssKb());
     }
+    var disk = new DiskWork(syncs, DiskWork.deviceBytes(pids.get()) - deviceBytesBefore);
     ThreadCpu threads = ThreadCpu.of(pids.get()).since(threadsBefore);
     return new Usage(
         seconds,
@@ -68,7 +75,8 @@ public final class Meter {
         rssKb,
         otherWork.share(),
         allocated(),
-        threads);
+        threads,
+        disk);
   }
 
   /// Called last, so that attaching is not measured.

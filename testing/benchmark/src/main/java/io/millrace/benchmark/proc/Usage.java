@@ -21,7 +21,8 @@ public record Usage(
     long rssKb,
     double foreign,
     long allocatedBytes,
-    ThreadCpu threads) {
+    ThreadCpu threads,
+    DiskWork disk) {
 
   /// No figure for the heap.
   public static final long NOT_KNOWN = -1;
@@ -37,7 +38,8 @@ public record Usage(
         rssKb,
         foreign,
         allocatedBytes,
-        threads);
+        threads,
+        new DiskWork(disk.syncs(), Double.NaN));
   }
 
   /// The JIT compilers' share of the broker's CPU time.

@@ -16,6 +16,9 @@ public record Report(Map<String, String> conditions, List<String> brokers, List<
   /// The name of a second build of Millrace among the brokers.
   public static final String OTHER_BUILD = "other";
 
+  /// The name of the first build with `write.caching=true`.
+  public static final String CACHING = "caching";
+
   static final List<String> FLOOR_HEAD = List.of("floor", "to floor");
 
   /// One row.
@@ -53,6 +56,11 @@ public record Report(Map<String, String> conditions, List<String> brokers, List<
     public boolean isResult() {
       return logs.stream().allMatch(RunLog::isResult);
     }
+  }
+
+  /// Whether the broker with this name is a second Millrace.
+  public static boolean isVariant(String broker) {
+    return broker.equals(OTHER_BUILD) || broker.equals(CACHING);
   }
 
   boolean hasFloor() {

@@ -70,6 +70,7 @@ public final class Table {
     if (comparesBuilds()) {
       head.add("pairs");
     }
+    report.brokers().stream().skip(2).forEach(broker -> head.add("to " + broker));
     if (report.hasFloor()) {
       head.addAll(Report.FLOOR_HEAD);
     }
@@ -100,6 +101,7 @@ public final class Table {
       OptionalDouble pairs = row.logs().get(0).ratioOfPairs(row.logs().get(1), metric);
       line.add(ratio(pairs, OptionalDouble.of(1)));
     }
+    medians.stream().skip(2).forEach(median -> line.add(ratio(medians.getFirst(), median)));
     if (report.hasFloor()) {
       line.addAll(row.floorCells(metric));
     }
@@ -118,7 +120,7 @@ public final class Table {
   }
 
   private boolean comparesBuilds() {
-    return compares() && report.brokers().get(1).equals(Report.OTHER_BUILD);
+    return compares() && Report.isVariant(report.brokers().get(1));
   }
 
   private void conditions(String bullet, StringBuilder out) {

@@ -13,7 +13,9 @@ import java.util.Set;
 /// The metrics that a row reports, and the formula of each.
 public record Figures(Set<Metric> metrics) {
   public static final Figures COSTS =
-      of(Metric.JIT_PERCENT, Metric.PEAK_RSS_MB, Metric.CLIENT_CPU_PERCENT);
+      of(Metric.JIT_PERCENT, Metric.PEAK_RSS_MB, Metric.CLIENT_CPU_PERCENT)
+          .and(Metric.SYNCS_PER_RECORD, Metric.SYNCS_PER_SECOND)
+          .and(Metric.DEVICE_BYTES_PER_RECORD, Metric.DEVICE_BYTES_PER_BYTE);
   public static final Figures LATENCY = COSTS.and(Metric.P50_MS, Metric.P99_MS, Metric.P999_MS);
   public static final Figures THROUGHPUT = COSTS.perByte();
   public static final Figures REQUESTS =
@@ -91,6 +93,10 @@ public record Figures(Set<Metric> metrics) {
       case SWITCHES_PER_SECOND -> usage.switches() / usage.seconds();
       case SWITCHES_PER_REQUEST -> (double) usage.switches() / done.requests();
       case ALLOCATED_PER_REQUEST -> (double) usage.allocatedBytes() / done.requests();
+      case SYNCS_PER_RECORD -> usage.disk().syncs() / done.records();
+      case SYNCS_PER_SECOND -> usage.disk().syncs() / usage.seconds();
+      case DEVICE_BYTES_PER_RECORD -> usage.disk().bytes() / done.records();
+      case DEVICE_BYTES_PER_BYTE -> usage.disk().bytes() / done.bytes();
       case RSS_MB -> usage.rssMegabytes();
       case PEAK_RSS_MB -> usage.peakRssKb() * 1024 / 1e6;
       case P50_MS -> done.millis(50);

@@ -2,19 +2,79 @@
 //
 // The file $FAULTY_DISK holds the fault as "KIND MICROSECONDS DIRECTORY". KIND is write, read,
 // sync, open, rename, stat, all or full. With 0 microseconds, calls hang until the file is removed.
+//
+// With $DISK_SYNC_MICROS, the process has a disk of its own on which a sync takes at least that
+// long. The disk begins $DISK_OPERATIONS operations a second: one for each 256 KiB that pwrite has
+// left in a file, and at least one for a sync. $DISK_SYNC_COUNTS/PID holds the number of syncs.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
+
+enum { FILES = 1 << 16, OPERATION_BYTES = 256 << 10, SECOND = 1000000000 };
+
+static long sync_nanos, operation_nanos;
+static _Atomic long *syncs, busy_until, unwritten[FILES];
+
+__attribute__((constructor)) static void attach_disk(void) {
+  const char *micros = getenv("DISK_SYNC_MICROS"), *rate = getenv("DISK_OPERATIONS");
+  if (!micros) return;
+  sync_nanos = 1000 * atol(micros);
+  operation_nanos = rate && atol(rate) ? SECOND / atol(rate) : 0;
+  char path[PATH_MAX];
+  snprintf(path, sizeof path, "%s/%d", getenv("DISK_SYNC_COUNTS"), getpid());
+  int fd = syscall(SYS_openat, AT_FDCWD, path, O_RDWR | O_CREAT | O_TRUNC, 0600);
+  if (fd < 0 || ftruncate(fd, sizeof *syncs)) abort();
+  syncs = mmap(NULL, sizeof *syncs, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+  close(fd);
+}
+
+static long now(void) {
+  struct timespec time;
+  clock_gettime(CLOCK_MONOTONIC, &time);
+  return time.tv_sec * SECOND + time.tv_nsec;
+}
+
+// Returns the operations that write up to this many of a file's unwritten bytes.
+static long take(int fd, long bytes) {
+  long left = unwritten[fd & (FILES - 1)];
+  if (left <= 0) return 0;
+  if (bytes > left) bytes = left;
+  unwritten[fd & (FILES - 1)] -= bytes;
+  return (bytes + OPERATION_BYTES - 1) / OPERATION_BYTES;
+}
+
+// Queues operations, and returns the time at which the last one begins.
+static long enqueue(long operations) {
+  long arrival = now(), before = busy_until, end;
+  do end = (before > arrival ? before : arrival) + operations * operation_nanos;
+  while (!atomic_compare_exchange_weak(&busy_until, &before, end));
+  return end - operation_nanos;
+}
+
+static int sync_on_disk(long call, int fd) {
+  if (!syncs) return syscall(call, fd);
+  long operations = take(fd, LONG_MAX);
+  for (int i = 0; call == SYS_syncfs && i < FILES; i++) operations += take(i, LONG_MAX);
+  long end = enqueue(operations ? operations : 1) + sync_nanos;
+  ++*syncs;
+  int result = syscall(call, fd);
+  struct timespec until = {end / SECOND, end % SECOND};
+  while (now() < end) clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &until, NULL);
+  return result;
+}
 
 // Delays a call on a path, or on a descriptor if the path is null. Returns 1 if its disk is full.
 static int inject(const char *call, int fd, const char *path) {
@@ -47,6 +107,7 @@ ssize_t write(int fd, const void *bytes, size_t count) {
 }
 
 ssize_t pwrite(int fd, const void *bytes, size_t count, off_t at) {
+  if (syncs) unwritten[fd & (FILES - 1)] += count;
   return inject("write", fd, NULL) ? no_space() : syscall(SYS_pwrite64, fd, bytes, count, at);
 }
 
@@ -57,12 +118,19 @@ ssize_t pread(int fd, void *bytes, size_t count, off_t at) {
 
 int fsync(int fd) {
   inject("sync", fd, NULL);
-  return syscall(SYS_fsync, fd);
+  return sync_on_disk(SYS_fsync, fd);
 }
 
 int fdatasync(int fd) {
   inject("sync", fd, NULL);
-  return syscall(SYS_fdatasync, fd);
+  return sync_on_disk(SYS_fdatasync, fd);
+}
+
+int syncfs(int fd) { return sync_on_disk(SYS_syncfs, fd); }
+
+int sync_file_range(int fd, off64_t at, off64_t bytes, unsigned flags) {
+  if (syncs) enqueue(take(fd, bytes ? bytes : LONG_MAX));
+  return syscall(SYS_sync_file_range, fd, at, bytes, flags);
 }
 
 int open(const char *path, int flags, ...) {
@@ -103,6 +171,9 @@ int statvfs64(const char *path, struct statvfs64 *out) { return statvfs(path, (v
 void *dlsym(void *library, const char *name) {
   if (!strcmp(name, "pwrite")) return pwrite;
   if (!strcmp(name, "pread")) return pread;
+  if (syncs && !strcmp(name, "fdatasync")) return fdatasync;
+  if (syncs && !strcmp(name, "syncfs")) return syncfs;
+  if (syncs && !strcmp(name, "sync_file_range")) return sync_file_range;
   void *(*next)(void *, const char *) = dlvsym(RTLD_NEXT, "dlsym", "GLIBC_2.34");
   return next(library, name);
 }
