@@ -10,6 +10,7 @@ import io.millrace.admin.report.RepairStatus;
 import io.millrace.admin.report.ReplicaConflict;
 import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.metadata.identity.MetadataRestores;
+import io.millrace.metadata.limit.PrefixUsage;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.hosted.HostedTopic;
 import io.millrace.replication.partition.Partition;
@@ -20,6 +21,7 @@ import io.millrace.runtime.Clock;
 import io.millrace.spi.management.OperationRegistry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -36,13 +38,19 @@ import org.apache.kafka.metadata.BrokerRegistration;
 /// Serves `partitions`, `fetch-positions`, `missing-logs`, `replica-conflicts`, `metadata-status`
 /// and `corrupt-records`.
 public record PartitionReports(
-    Partitions partitions, FetchSessions sessions, Supplier<MetadataImage> image, Clock clock) {
+    Partitions partitions,
+    FetchSessions sessions,
+    Supplier<MetadataImage> image,
+    Clock clock,
+    Map<String, ?> properties) {
 
   public void register(OperationRegistry registry) {
-    registry.perBrokerRows(
-        BrokerReports.PARTITIONS,
-        request -> CompletableFuture.completedFuture(led(topics(request))),
-        row -> row.id().topic());
+    for (var operation : List.of(BrokerReports.PARTITIONS, BrokerReports.OWN_PARTITIONS)) {
+      registry.perBrokerRows(
+          operation,
+          request -> CompletableFuture.completedFuture(led(topics(request))),
+          row -> row.id().topic());
+    }
     registry.perBrokerRows(
         BrokerReports.FETCH_POSITIONS,
         request -> CompletableFuture.completedFuture(fetchPositions(topics(request))),
@@ -58,7 +66,7 @@ public record PartitionReports(
     registry.perBroker(
         MetadataStatus.OPERATION,
         _ -> CompletableFuture.completedFuture(metadataStatus(image.get())),
-        (context, status) -> status.restrictedTo(context::seesTopic));
+        (context, status) -> status.restrictedTo(context::seesTopic, context::redact));
     registry.perBrokerRows(BrokerReports.CORRUPT, _ -> corrupt(), row -> row.partition().topic());
   }
 
@@ -135,7 +143,15 @@ public record PartitionReports(
             : Math.max(0, repair.startMs() - clock.wallMs()),
         RepairStatus.unreportedBrokers(current),
         partitions.incomingCopies().paused(),
-        isEmptyBroker(current));
+        isEmptyBroker(current),
+        PrefixUsage.of(current, properties).prefixes().stream()
+            .filter(it -> !it.violations().isEmpty())
+            .map(it ->
+                "prefix '"
+                    + it.name()
+                    + "' has the limit "
+                    + String.join("; and ", it.violations()))
+            .toList());
   }
 
   /// With as many replicas as brokers, another broker has several.

@@ -54,11 +54,14 @@ import io.millrace.management.lag.LagHandler;
 import io.millrace.management.lag.LagLookups;
 import io.millrace.management.lag.LagService;
 import io.millrace.management.lag.NextRecords;
+import io.millrace.management.lag.RecordTimes;
 import io.millrace.management.review.ChangeInterceptor;
 import io.millrace.management.review.ChangeOperation;
 import io.millrace.management.review.ChangeSender;
 import io.millrace.management.review.ConsentCheck;
 import io.millrace.management.review.Reviewer;
+import io.millrace.management.team.LimitHandler;
+import io.millrace.management.team.OwnAccessHandler;
 import io.millrace.metadata.QuorumNode;
 import io.millrace.network.request.connection.ApiTable;
 import io.millrace.network.request.connection.RequestPath;
@@ -223,6 +226,7 @@ final class ManagementAssembly {
     local.register(internal.registry());
     revoke.registerReports(registry);
     if (configs.node().roles().broker()) {
+      new LimitHandler(quorum, rows, configs.node().properties()).register(registry);
       registry.change(CredentialOperations.REVOKE, revoke);
       registry.change(CredentialOperations.DISCONNECT, new DisconnectHandler(local, nodes, tokens));
     }
@@ -287,7 +291,9 @@ final class ManagementAssembly {
     health.register(registry);
     broker.growth().register(registry);
     access.register(registry);
-    new PartitionReports(partitions, sessions, image, world.clock()).register(registry);
+    new OwnAccessHandler(image).register(registry);
+    new PartitionReports(partitions, sessions, image, world.clock(), configs.node().properties())
+        .register(registry);
     var groups = new GroupReports(nodeId, image, broker.coordinators().groups(), loop);
     groups.register(registry);
     var nextRecords =
@@ -297,6 +303,7 @@ final class ManagementAssembly {
         new LagService(
             groups, lag.lookups(), nextRecords, world.clock(), world.memory().heapBytes());
     lagService.register(registry);
+    new RecordTimes(partitions::table, world.workers()).register(registry);
     var transactions =
         new TransactionHealth(
             partitions,

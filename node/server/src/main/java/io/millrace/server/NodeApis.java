@@ -126,6 +126,7 @@ final class NodeApis {
         quorum.controllerHost()::registerBroker,
         quorum.controllerHost()::heartbeat,
         quorum.controllerHost().reassignments(),
+        quorum.controllerHost().limits(),
         quorum.raft()::handle,
         quorum.controllerHost().clock(),
         quotas,

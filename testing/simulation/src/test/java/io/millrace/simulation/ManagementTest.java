@@ -53,6 +53,8 @@ public class ManagementTest {
           "serial=0A1B&issuer=CN%3Dca",
           "users/disconnect",
           "user=alice",
+          "limits/set",
+          "prefix=orders.&max_partitions=100",
           "rebalances",
           "group=billing",
           "topic-traffic",

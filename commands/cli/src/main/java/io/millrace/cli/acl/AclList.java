@@ -1,10 +1,14 @@
 package io.millrace.cli.acl;
 
 import io.millrace.admin.acl.AclWords;
+import io.millrace.admin.recovery.BackupItem;
 import io.millrace.cli.client.AdminCommand;
+import io.millrace.cli.client.OwnRights;
+import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -60,7 +64,7 @@ final class AclList extends AdminCommand {
     users.forEach(user -> principals.add(AclWords.principal(user)));
     principals.add(AclWords.EVERYBODY);
     List<AclBinding> found =
-        Acls.all(admin).stream()
+        visible(admin).stream()
             .filter(acl -> users.isEmpty() || principals.contains(acl.entry().principal()))
             .filter(acl ->
                 resources.isEmpty()
@@ -71,6 +75,16 @@ final class AclList extends AdminCommand {
       console.note("There is no such ACL.");
     }
     return ExitCode.OK;
+  }
+
+  private Collection<AclBinding> visible(Admin admin) {
+    try {
+      return Acls.all(admin);
+    } catch (CommandFailure refusal) {
+      return OwnRights.after(refusal, management(admin), console).acls().stream()
+          .map(BackupItem.Acl::binding)
+          .toList();
+    }
   }
 
   private List<ResourcePatternFilter> resources() {

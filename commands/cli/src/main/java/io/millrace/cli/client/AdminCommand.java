@@ -1,5 +1,6 @@
 package io.millrace.cli.client;
 
+import io.millrace.admin.api.ManagementClient;
 import io.millrace.cli.command.JsonOption;
 import io.millrace.cli.command.Logging;
 import io.millrace.toolkit.CommandFailure;
@@ -77,6 +78,10 @@ public abstract class AdminCommand implements Callable<Integer> {
       }
     }
     return status;
+  }
+
+  protected final ManagementClient management(Admin admin) {
+    return new ManagementClient(admin, client.timeoutSeconds() * 1_000);
   }
 
   /// Judges the words, before the cluster is called.

@@ -3,6 +3,8 @@ package io.millrace.cli.group;
 import io.millrace.admin.group.GroupProgress;
 import io.millrace.admin.group.GroupReader;
 import io.millrace.admin.group.GroupSnapshot;
+import io.millrace.admin.group.LagSnapshot;
+import io.millrace.admin.group.UnreadTimes;
 import io.millrace.admin.text.Counts;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.cli.client.AdminCommand;
@@ -23,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "lag",
     description = {
-      "Show consumer lag by group and topic, largest first.",
+      "Show consumer lag by group and topic, largest first, and the age of the oldest unread record.",
       "Before a group's first commit all records of its partitions count."
     })
 public final class GroupLag extends AdminCommand {
@@ -44,13 +46,18 @@ public final class GroupLag extends AdminCommand {
     List<GroupSnapshot> snapshots =
         new GroupReader(admin).read(ids, (id, e) -> problems.add(Failures.of("group " + id, e)));
     var ranges = LogRange.read(admin, GroupSnapshot.partitions(snapshots));
+    LagSnapshot lag =
+        new UnreadTimes(management(admin))
+            .addTo(new LagSnapshot(true, 0, snapshots, List.of(), ranges));
+    var progressOf = lag.progress();
+    var ages = new LagOutput.Ages(lag.arrivalTimes(), System.currentTimeMillis());
     record Row(GroupSnapshot group, GroupProgress progress) {}
     List<Row> found =
         snapshots.stream()
-            .map(group -> new Row(group, group.progress(ranges)))
+            .map(group -> new Row(group, progressOf.apply(group)))
             .sorted(Comparator.comparingLong(row -> -row.progress.lag()))
             .toList();
-    found.forEach(row -> print(row.group, row.progress));
+    found.forEach(row -> print(row.group, row.progress, ages));
     if (problems.size() == 1 && groups.size() == 1) {
       throw problems.getFirst();
     }
@@ -66,7 +73,7 @@ public final class GroupLag extends AdminCommand {
     return problems.isEmpty() && whole ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private void print(GroupSnapshot group, GroupProgress progress) {
+  private void print(GroupSnapshot group, GroupProgress progress, LagOutput.Ages ages) {
     if (json.wanted()) {
       console.json(
           Json.object(
@@ -82,8 +89,10 @@ public final class GroupLag extends AdminCommand {
               progress.isComplete(),
               "expired",
               progress.expired(),
+              "age_ms",
+              ages.json(progress),
               "partitions",
-              LagOutput.json(progress)));
+              ages.partitions(progress)));
       return;
     }
     console.line(
@@ -102,6 +111,7 @@ public final class GroupLag extends AdminCommand {
                       name,
                       LagOutput.total(topic),
                       Counts.of(topic.partitions().size(), "partition"))
+              + ages.text(topic)
               + LagOutput.expired(topic.expired())
               + (uncommitted == 0 ? "" : ", nothing committed yet in " + uncommitted));
     }

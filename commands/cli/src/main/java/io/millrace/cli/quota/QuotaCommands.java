@@ -10,7 +10,8 @@ public final class QuotaCommands {
 
   /// `millrace quota`.
   public static CommandLine commandLine(Console console) {
-    return CommandGroup.of("quota", "List, set and delete client quotas.")
+    return CommandGroup.of(
+            "quota", "List, set and delete client quotas and the limits of topic prefixes.")
         .addSubcommand(new QuotaList(console))
         .addSubcommand(new QuotaSet(console))
         .addSubcommand(new QuotaDelete(console));

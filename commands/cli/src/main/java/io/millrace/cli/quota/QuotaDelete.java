@@ -1,6 +1,8 @@
 package io.millrace.cli.quota;
 
 import io.millrace.admin.config.QuotaWords;
+import io.millrace.admin.recovery.BackupItem.Limit;
+import io.millrace.admin.team.TeamOperations.LimitStatus;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.cli.client.Change;
 import io.millrace.toolkit.CommandFailure;
@@ -20,7 +22,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `millrace quota delete`.
-@Command(name = "delete", description = "Delete some or all quotas of a user, client or address.")
+@Command(
+    name = "delete",
+    description = "Delete some or all quotas of a user, client, address or prefix.")
 final class QuotaDelete extends AdminCommand {
   @Parameters(
       arity = "1..*",
@@ -37,13 +41,40 @@ final class QuotaDelete extends AdminCommand {
   @Override
   protected void check() {
     change.acts();
+    if (LimitWords.parse(words) instanceof LimitWords prefix) {
+      prefix.removeFrom(prefix.none());
+      return;
+    }
     QuotaWords parsed = QuotaWords.parse(words);
     parsed.named();
     parsed.keys();
   }
 
+  private int deleteLimits(LimitWords prefix, Limits limits) {
+    Limit current = limits.find(prefix.prefix()).map(LimitStatus::limit).orElse(prefix.none());
+    Limit left = prefix.removeFrom(current);
+    if (left.equals(current)) {
+      throw CommandFailure.failed(
+          "prefix " + prefix.prefix() + " has no such limit", "see all: millrace quota list");
+    }
+    if (change.acts()) {
+      limits.write(left);
+    }
+    limits.print(
+        new Limit(
+            current.prefix(),
+            left.maxPartitions() == null ? current.maxPartitions() : null,
+            left.minReplicas() == null ? current.minReplicas() : null,
+            left.maxDiskBytes() == null ? current.maxDiskBytes() : null),
+        change.acts() ? "deleted" : "would be deleted");
+    return ExitCode.OK;
+  }
+
   @Override
   protected int run(Admin admin) {
+    if (LimitWords.parse(words) instanceof LimitWords prefix) {
+      return deleteLimits(prefix, new Limits(management(admin), console, json.wanted()));
+    }
     var all =
         Failures.await("quotas", admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
     QuotaWords parsed = QuotaWords.parse(words).among(all.keySet());

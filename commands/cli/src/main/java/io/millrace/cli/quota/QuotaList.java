@@ -1,14 +1,20 @@
 package io.millrace.cli.quota;
 
 import io.millrace.admin.config.QuotaWords;
+import io.millrace.admin.recovery.BackupItem.Quota;
+import io.millrace.admin.team.TeamOperations.LimitStatus;
 import io.millrace.cli.client.AdminCommand;
+import io.millrace.cli.client.OwnRights;
+import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.ExitCode;
 import io.millrace.toolkit.client.Failures;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -18,12 +24,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// `millrace quota list`.
-@Command(name = "list", description = "List quotas, in the syntax of set.")
+@Command(
+    name = "list",
+    description = "List quotas and the limits of prefixes, in the syntax of set.")
 final class QuotaList extends AdminCommand {
   @Parameters(
       arity = "0..*",
       paramLabel = "WHO",
-      description = "Filter by user NAME, client ID or ip ADDRESS.")
+      description = "Filter by user NAME, client ID, ip ADDRESS or prefix NAME.")
   List<String> words = List.of();
 
   QuotaList(Console console) {
@@ -32,7 +40,8 @@ final class QuotaList extends AdminCommand {
 
   @Override
   protected void check() {
-    QuotaWords.parse(words).requireNothingElse();
+    QuotaWords.parse(words.size() == 2 && LimitWords.parse(words) != null ? List.of() : words)
+        .requireNothingElse();
   }
 
   private static Map<ClientQuotaEntity, Map<String, Double>> describe(Admin admin, QuotaWords who) {
@@ -48,18 +57,40 @@ final class QuotaList extends AdminCommand {
         : ClientQuotaFilterComponent.ofEntity(type, name);
   }
 
+  private Map<ClientQuotaEntity, Map<String, Double>> quotas(Admin admin) {
+    QuotaWords who = QuotaWords.parse(words);
+    try {
+      var found = describe(admin, who);
+      return found.isEmpty() ? describe(admin, who.normalized()) : found;
+    } catch (CommandFailure refusal) {
+      Map<ClientQuotaEntity, Map<String, Double>> own = new HashMap<>();
+      for (Quota quota : OwnRights.after(refusal, management(admin), console).quotas()) {
+        own.computeIfAbsent(quota.quotaEntity(), _ -> new TreeMap<>())
+            .put(quota.key(), quota.value());
+      }
+      var wanted = who.among(own.keySet()).entity().entrySet();
+      own.keySet().removeIf(it -> !it.entries().entrySet().containsAll(wanted));
+      return own;
+    }
+  }
+
   @Override
   protected int run(Admin admin) {
-    QuotaWords who = QuotaWords.parse(words);
-    var found = describe(admin, who);
-    if (found.isEmpty()) {
-      found = describe(admin, who.normalized());
+    var limits = new Limits(management(admin), console, json.wanted());
+    List<LimitStatus> prefixes;
+    Map<ClientQuotaEntity, Map<String, Double>> found = Map.of();
+    if (LimitWords.parse(words) instanceof LimitWords prefix) {
+      prefixes = limits.find(prefix.prefix()).stream().toList();
+    } else {
+      found = quotas(admin);
+      prefixes = words.isEmpty() ? limits.read().orElse(List.of()) : List.of();
     }
     found.entrySet().stream()
         .sorted(Comparator.comparing(entry -> QuotaWords.who(entry.getKey().entries())))
         .forEach(
             entry -> QuotaText.print(console, json.wanted(), entry.getKey(), entry.getValue(), ""));
-    if (found.isEmpty() && !json.wanted()) {
+    prefixes.forEach(limits::print);
+    if (found.isEmpty() && prefixes.isEmpty() && !json.wanted()) {
       console.note("There is no such quota.");
     }
     return ExitCode.OK;

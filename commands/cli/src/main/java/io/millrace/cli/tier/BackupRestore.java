@@ -52,7 +52,8 @@ final class BackupRestore extends RestoreCommand {
       names = "--skip",
       paramLabel = "KIND",
       split = ",",
-      description = "Leave out topics, settings, acls, users, quotas, offsets or revocations.")
+      description =
+          "Leave out topics, settings, acls, users, quotas, limits, offsets or revocations.")
   List<String> skipped = new ArrayList<>();
 
   BackupRestore(Console console) {

@@ -153,7 +153,7 @@ public final class TopicSendBack extends AdminCommand {
 
   private String neededAcls() {
     return "send-back needs Read on the topics that it reads, Write on their destinations, Write on the transactional id %1$s, and Read on the groups with the prefix %1$s; see millrace acl allow"
-        .formatted(DeadLetters.GROUP_PREFIX + from);
+        .formatted(DeadLetters.group(from));
   }
 
   private void printRoutes(Survey survey, boolean sent) {

@@ -1,5 +1,8 @@
 package io.millrace.cli.topic;
 
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.health.Observations;
+import io.millrace.admin.report.BrokerReports;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.client.Failures;
 import java.util.Collection;
@@ -13,6 +16,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 
 /// The size of each partition's largest replica, as far as brokers tell it.
 final class TopicSizes {
@@ -38,11 +42,26 @@ final class TopicSizes {
         Failures.await("directories of broker " + broker.id(), answers, broker.id())
             .values()
             .forEach(found::add);
-      } catch (CommandFailure _) {
+      } catch (CommandFailure failure) {
+        if (failure.getCause() instanceof ClusterAuthorizationException) {
+          found.addOwn(admin);
+          break;
+        }
         // What others have is as large, and what nobody tells is shown as unknown.
       }
     }
     return found;
+  }
+
+  /// A user who may not describe the cluster gets the sizes at the leaders.
+  private void addOwn(Admin admin) {
+    var report =
+        new ManagementClient(admin, 2 * PATIENCE_MS)
+            .read(BrokerReports.OWN_PARTITIONS, new BrokerReports.Topics(List.of()));
+    Observations.await(report).known().stream()
+        .flatMap(it -> it.brokers().values().stream())
+        .flatMap(List::stream)
+        .forEach(it -> sizes.merge(it.id(), it.bytes(), Math::max));
   }
 
   private void add(LogDirDescription directory) {

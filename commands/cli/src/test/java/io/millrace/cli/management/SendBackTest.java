@@ -114,9 +114,9 @@ class SendBackTest {
     fail("mail", 2);
     String[][] steps = {
       {"Read on the topic mail.dlq", "describe topic mail.dlq"},
-      {"Read on the groups with the prefix millrace-send-back.mail.dlq", "read group '*'"},
+      {"Read on the groups with the prefix mail.dlq.millrace-send-back", "read group '*'"},
       {"Read on the topic mail.dlq", "read topic mail.dlq"},
-      {"Write on the transactional id millrace-send-back.mail.dlq", "write transactional-id '*'"},
+      {"Write on the transactional id mail.dlq.millrace-send-back", "write transactional-id '*'"},
       {"Write on the topic mail", "describe topic mail"},
       {"Write on the topic mail", "write topic mail"}
     };

@@ -25,7 +25,7 @@ class PausedCopiesTest {
     poll();
     var status =
         new MetadataStatus(
-            "", 0, false, List.of(), null, -1, List.of(), List.of(OWN, OTHER), false);
+            "", 0, false, List.of(), null, -1, List.of(), List.of(OWN, OTHER), false, null);
     report.complete(ClusterReport.of(4, status));
     poll();
 

@@ -32,7 +32,8 @@ public enum Capability {
   REASSIGNMENT_THROTTLES("0.5", ReassignmentThrottles.KEY),
   DYNAMIC_BALANCER("0.7", "Setting balancer.mode at run time", Nodes.CONTROLLERS),
   DISK_REPORTS("0.8", "Reporting disk usage in heartbeats", Nodes.BROKERS),
-  SYNCED_WRITES("0.9", "Syncing before the acknowledgement by default", Nodes.BROKERS);
+  SYNCED_WRITES("0.9", "Syncing before the acknowledgement by default", Nodes.BROKERS),
+  PREFIX_LIMITS("0.9", "A limit of a prefix", Nodes.CONTROLLERS);
 
   private enum Nodes {
     ALL,

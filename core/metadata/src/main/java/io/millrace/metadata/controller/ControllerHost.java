@@ -51,6 +51,7 @@ import org.apache.kafka.controller.EligibleLeaders;
 import org.apache.kafka.controller.IdleRecords;
 import org.apache.kafka.controller.ImpairedReplicas;
 import org.apache.kafka.controller.IsrRequirements;
+import org.apache.kafka.controller.LimitChecks;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.QuorumFeatures;
 import org.apache.kafka.controller.RegionReassignments;
@@ -95,6 +96,7 @@ public final class ControllerHost implements ImageListener, AutoCloseable {
   private final RaftHost raft;
   private final QuorumController controller;
   private final Reassignments reassignments;
+  private final LimitChecks limits;
   private final ClusterConditions conditions = new ClusterConditions();
   private final DiskSurveys diskSurveys = new DiskSurveys();
   private final IsrRequirements requirements;
@@ -147,12 +149,15 @@ public final class ControllerHost implements ImageListener, AutoCloseable {
     this.idleRecords =
         new IdleRecords(controller, loop, () -> standalone && !closed && hasOtherBroker());
     this.restarts = new BrokerRestarts(nodeId, clock, sessionTimeoutNanos);
+    this.limits = new LimitChecks(controller, staticProperties);
+    raft.observeAppends(limits::onAppend);
     this.reassignments =
         new Reassignments(
             controller,
             (context, partitions) ->
                 EligibleLeaders.forgetStrangers(controller, context, partitions),
-            new RegionReassignments(controller, staticProperties)::alter);
+            new RegionReassignments(controller, staticProperties, limits)::alter,
+            limits::createPartitions);
     this.clock = clock;
     this.loop = loop;
     this.time = time;
@@ -345,6 +350,10 @@ public final class ControllerHost implements ImageListener, AutoCloseable {
 
   public QuorumController controller() {
     return controller;
+  }
+
+  public LimitChecks limits() {
+    return limits;
   }
 
   /// How partitions get other replicas.

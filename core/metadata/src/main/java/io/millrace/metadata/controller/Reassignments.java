@@ -58,6 +58,7 @@ public final class Reassignments {
   private final Controller controller;
   private final StrangersInElr strangers;
   private final Alteration alteration;
+  private final Growth growth;
 
   /// The end of the request before, whatever it came to.
   private final AtomicReference<CompletableFuture<?>> last =
@@ -77,12 +78,25 @@ public final class Reassignments {
         ControllerRequestContext context, AlterPartitionReassignmentsRequestData request);
   }
 
-  /// @param strangers those of the same controller
-  public Reassignments(Controller controller, StrangersInElr strangers) {
-    this(controller, strangers, controller::alterPartitionReassignments);
+  /// Adds partitions in the controller.
+  @FunctionalInterface
+  interface Growth {
+    CompletableFuture<List<CreatePartitionsTopicResult>> grow(
+        ControllerRequestContext context, List<CreatePartitionsTopic> topics, boolean validateOnly);
   }
 
-  Reassignments(Controller controller, StrangersInElr strangers, Alteration alteration) {
+  /// @param strangers those of the same controller
+  public Reassignments(Controller controller, StrangersInElr strangers) {
+    this(
+        controller,
+        strangers,
+        controller::alterPartitionReassignments,
+        controller::createPartitions);
+  }
+
+  Reassignments(
+      Controller controller, StrangersInElr strangers, Alteration alteration, Growth growth) {
+    this.growth = growth;
     this.alteration = alteration;
     this.controller = controller;
     this.strangers = strangers;
@@ -110,8 +124,8 @@ public final class Reassignments {
           Set<String> losing = losing(running);
           List<CreatePartitionsTopic> left =
               topics.stream().filter(topic -> !losing.contains(topic.name())).toList();
-          return controller
-              .createPartitions(context, left, validateOnly)
+          return growth
+              .grow(context, left, validateOnly)
               .thenApply(results -> {
                 List<CreatePartitionsTopicResult> all = new ArrayList<>(results);
                 losing.forEach(topic -> all.add(notNow(topic)));

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.raft.KafkaRaftClient;
@@ -21,6 +22,7 @@ final class HostedRaftClient implements RaftClient<ApiMessageAndVersion> {
 
   private final KafkaRaftClient<ApiMessageAndVersion> client;
   private final ListenerFanOut listeners;
+  volatile Consumer<List<ApiMessageAndVersion>> onAppend = _ -> {};
 
   HostedRaftClient(KafkaRaftClient<ApiMessageAndVersion> client, ListenerFanOut listeners) {
     this.client = client;
@@ -58,6 +60,7 @@ final class HostedRaftClient implements RaftClient<ApiMessageAndVersion> {
 
   @Override
   public long prepareAppend(int epoch, List<ApiMessageAndVersion> records) {
+    onAppend.accept(records);
     return client.prepareAppend(epoch, records);
   }
 

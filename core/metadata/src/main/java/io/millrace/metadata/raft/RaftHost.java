@@ -234,6 +234,11 @@ public final class RaftHost {
     return hosted;
   }
 
+  /// Shows each batch that the controller writes to one observer, on the controller's thread.
+  public void observeAppends(Consumer<List<ApiMessageAndVersion>> observer) {
+    hosted.onAppend = observer;
+  }
+
   /// Whether this node has not heard from a quorum leader for longer than an election takes. Pauses
   /// of this process do not count. Any thread.
   public boolean hasLostLeader() {

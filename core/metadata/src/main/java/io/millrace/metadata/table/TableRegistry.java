@@ -30,6 +30,9 @@ public enum TableRegistry {
   REVOKED_CERTIFICATES("0.8", NEVER, "metadata.identity.CertificateId"),
   COPIED_REVOCATIONS("0.9", NEVER, "metadata.identity.CertificateId"),
 
+  /// An operator removes a row.
+  PREFIX_LIMITS("0.9", BY_OWNER, "metadata.limit.PrefixLimit"),
+
   /// The next write removes the rows of topics that can no longer be restored.
   COMMITS_IN_DELETED_TOPICS("0.5", BY_OWNER, "trash.feature.InterruptedTransactions"),
   /// Each broker removes the rows that it has applied.

@@ -20,9 +20,11 @@ import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
-/// AlterPartitionReassignments that refuses to take a partition below `min.insync.racks`. The check
-/// needs the controller's package-private state, in the same event as the change.
-public record RegionReassignments(QuorumController controller, Map<String, ?> staticProperties) {
+/// AlterPartitionReassignments that refuses to take a partition below `min.insync.racks`, or a
+/// prefix beyond its limits. The checks need the controller's package-private state, in the same
+/// event as the change.
+public record RegionReassignments(
+    QuorumController controller, Map<String, ?> staticProperties, LimitChecks limits) {
 
   /// Any thread.
   public CompletableFuture<AlterPartitionReassignmentsResponseData> alter(
@@ -30,16 +32,24 @@ public record RegionReassignments(QuorumController controller, Map<String, ?> st
     return request.topics().isEmpty()
         ? controller.alterPartitionReassignments(context, request)
         : controller.appendWriteEvent(
-            "alterPartitionReassignments", context.deadlineNs(), () -> decide(request.duplicate()));
+            "alterPartitionReassignments",
+            context.deadlineNs(),
+            () -> decide(context, request.duplicate()));
   }
 
   private ControllerResult<AlterPartitionReassignmentsResponseData> decide(
-      AlterPartitionReassignmentsRequestData request) {
+      ControllerRequestContext context, AlterPartitionReassignmentsRequestData request) {
     Map<String, List<ReassignablePartitionResponse>> refused = new HashMap<>();
     for (ReassignableTopic topic : request.topics()) {
       List<ReassignablePartition> accepted = new ArrayList<>();
+      Map<Integer, String> beyondLimits =
+          context instanceof LimitChecks.ClientContext
+              ? limits.refuseReplicas(topic.name(), topic.partitions())
+              : Map.of();
       for (ReassignablePartition partition : topic.partitions()) {
-        String refusal = refusal(topic.name(), partition);
+        String limit = beyondLimits.get(partition.partitionIndex());
+        String refusal = limit == null ? refusal(topic.name(), partition) : limit;
+        Errors error = limit == null ? Errors.INVALID_REPLICA_ASSIGNMENT : Errors.POLICY_VIOLATION;
         if (refusal == null) {
           accepted.add(partition);
         } else {
@@ -48,7 +58,7 @@ public record RegionReassignments(QuorumController controller, Map<String, ?> st
               .add(
                   new ReassignablePartitionResponse()
                       .setPartitionIndex(partition.partitionIndex())
-                      .setErrorCode(Errors.INVALID_REPLICA_ASSIGNMENT.code())
+                      .setErrorCode(error.code())
                       .setErrorMessage(refusal));
         }
       }

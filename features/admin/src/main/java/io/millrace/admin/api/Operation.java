@@ -62,6 +62,12 @@ public record Operation<Q, R>(
         Permission.onCluster(AclOperation.DESCRIBE));
   }
 
+  /// A read without an ACL of its own. Its handler returns only what the caller may see.
+  public static <Q, R> Operation<Q, R> filtered(
+      String name, String summary, Class<Q> request, TypeReference<R> response) {
+    return new Operation<>(name, 1, Kind.READ, summary, request, response, null);
+  }
+
   /// A change that requires ALTER on the cluster.
   public static <Q, R> Operation<Q, R> change(
       String name, String summary, Class<Q> request, TypeReference<R> plan) {

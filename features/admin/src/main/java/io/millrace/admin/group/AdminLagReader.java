@@ -48,6 +48,10 @@ public final class AdminLagReader {
             groups,
             List.of(),
             ranges.apply(GroupSnapshot.partitions(groups)));
+    return withArrivals(snapshot);
+  }
+
+  LagSnapshot withArrivals(LagSnapshot snapshot) {
     // The lookups block, so they have ended when this returns.
     var _ =
         arrivals.update(snapshot, System.currentTimeMillis(), Arrivals.INTERACTIVE_TOLERANCE_MS);

@@ -10,7 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.internals.Topic;
 
-/// Finds the open tasks after a restore of the metadata. [RepairHealth] uses the same report.
+/// Finds the open tasks after a restore of the metadata. [RepairHealth] and [LimitHealth] use the
+/// same report.
 final class RestoreHealth {
   private static final String ABORT = "millrace txn abort --hanging --execute";
 
@@ -41,6 +42,7 @@ final class RestoreHealth {
                 .values()
                 .forEach(logs -> problems.add(unlisted(broker, logs))));
     problems.addAll(RepairHealth.problems(report));
+    problems.addAll(LimitHealth.problems(report));
     return problems;
   }
 

@@ -3,6 +3,7 @@ package io.millrace.admin.recovery;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.admin.api.ApiJson;
 import io.millrace.admin.recovery.BackupItem.Acl;
+import io.millrace.admin.recovery.BackupItem.Limit;
 import io.millrace.admin.recovery.BackupItem.Offset;
 import io.millrace.admin.recovery.BackupItem.Quota;
 import io.millrace.admin.recovery.BackupItem.Revocation;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.utils.Utils;
 /// The items of a backup, or some of them.
 ///
 /// @param revocations omitted if empty, since release 0.7 rejects unknown parameters
+/// @param limits likewise, for release 0.8
 public record BackupContents(
     List<User> users,
     List<Acl> acls,
@@ -29,7 +31,8 @@ public record BackupContents(
     List<Setting> settings,
     List<Topic> topics,
     List<Offset> offsets,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Revocation> revocations) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Revocation> revocations,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Limit> limits) {
   /// The request of a change is one protocol string of at most 32,767 bytes.
   private static final int PART_BYTES = 30_000;
 
@@ -41,6 +44,7 @@ public record BackupContents(
     topics = List.copyOf(topics);
     offsets = List.copyOf(offsets);
     revocations = List.copyOf(Objects.requireNonNullElse(revocations, List.of()));
+    limits = List.copyOf(Objects.requireNonNullElse(limits, List.of()));
   }
 
   public static BackupContents of(List<? extends BackupItem> items) {
@@ -51,7 +55,8 @@ public record BackupContents(
         select(items, Setting.class),
         select(items, Topic.class),
         select(items, Offset.class),
-        select(items, Revocation.class));
+        select(items, Revocation.class),
+        select(items, Limit.class));
   }
 
   private static <T> List<T> select(List<? extends BackupItem> items, Class<T> type) {
@@ -61,7 +66,7 @@ public record BackupContents(
   /// Whether the item protects or configures topics, and so is restored before them.
   public static boolean precedesTopics(BackupItem item) {
     return switch (item) {
-      case Revocation _, User _, Acl _, Quota _ -> true;
+      case Revocation _, User _, Acl _, Quota _, Limit _ -> true;
       case Setting setting -> setting.isBrokerDefault();
       case Topic _, Offset _ -> false;
     };
@@ -69,7 +74,7 @@ public record BackupContents(
 
   /// In the order of a restore. A group's settings may name a topic.
   public List<BackupItem> items() {
-    return Stream.of(revocations, users, acls, quotas, topics, settings, offsets)
+    return Stream.of(revocations, users, acls, quotas, limits, topics, settings, offsets)
         .<BackupItem>flatMap(List::stream)
         .sorted(Comparator.comparing(item -> !precedesTopics(item)))
         .toList();
@@ -111,6 +116,7 @@ public record BackupContents(
     kinds.put("quotas", quotas);
     kinds.put("offsets", offsets);
     kinds.put("revocations", revocations);
+    kinds.put("limits", limits);
     return kinds;
   }
 }

@@ -4,18 +4,28 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.metadata.identity.CertificateId;
+import io.millrace.metadata.limit.PrefixLimit;
 import io.millrace.metadata.table.MetadataTable;
+import io.millrace.metadata.table.Put;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +60,26 @@ public sealed interface BackupItem {
       requirePresent(principal, host, permission, operation, resourceType, patternType, resource);
     }
 
+    public static List<Acl> all(MetadataImage image) {
+      return image.acls().acls().values().stream()
+          .map(acl ->
+              new Acl(
+                  acl.principal(),
+                  acl.host(),
+                  acl.permissionType(),
+                  acl.operation(),
+                  acl.resourceType(),
+                  acl.patternType(),
+                  acl.resourceName()))
+          .toList();
+    }
+
+    public AclBinding binding() {
+      return new AclBinding(
+          new ResourcePattern(resourceType, resource, patternType),
+          new AccessControlEntry(principal, host, operation, permission));
+    }
+
     @Override
     public String describe() {
       return "ACL %s %s from %s %s %s %s %s"
@@ -74,9 +104,95 @@ public sealed interface BackupItem {
       requirePresent(entity, key);
     }
 
+    public static List<Quota> all(MetadataImage image) {
+      List<Quota> quotas = new ArrayList<>();
+      image
+          .clientQuotas()
+          .entities()
+          .forEach((entity, values) -> {
+            var parts =
+                new TreeMap<>(entity.entries())
+                    .entrySet().stream()
+                        .map(part -> new Entity(part.getKey(), part.getValue()))
+                        .toList();
+            values.quotas().forEach((key, value) -> quotas.add(new Quota(parts, key, value)));
+          });
+      return quotas;
+    }
+
+    public ClientQuotaEntity quotaEntity() {
+      Map<String, @Nullable String> names = new HashMap<>();
+      entity.forEach(part -> names.put(part.type(), part.name()));
+      return new ClientQuotaEntity(names);
+    }
+
     @Override
     public String describe() {
       return "quota " + key + " of " + entity;
+    }
+  }
+
+  /// The limits of the topics whose names begin with `prefix`. Null stands for no limit.
+  record Limit(
+      String prefix,
+      @Nullable Long maxPartitions,
+      @Nullable Integer minReplicas,
+      @Nullable Long maxDiskBytes)
+      implements BackupItem {
+    public Limit {
+      requirePresent(prefix);
+    }
+
+    public static Limit of(String prefix, PrefixLimit limit) {
+      return new Limit(prefix, limit.maxPartitions(), limit.minReplicas(), limit.maxDiskBytes());
+    }
+
+    public static List<Limit> all(MetadataImage image) {
+      return PrefixLimit.TABLE.rows(image).entrySet().stream()
+          .map(row -> of(row.getKey(), row.getValue()))
+          .toList();
+    }
+
+    /// @throws InvalidRequestException if no cluster accepts it
+    public void validate() {
+      if (!prefix.matches("[a-zA-Z0-9._-]{1,249}")) {
+        throw new InvalidRequestException(
+            "A prefix is the start of a topic name: 1 to 249 letters, digits or . _ - without a wildcard.");
+      }
+      if (prefix.equals("_") || prefix.startsWith("__")) {
+        throw new InvalidRequestException("The prefixes of internal topics cannot have limits.");
+      }
+      if ((maxPartitions != null && maxPartitions < 0)
+          || (maxDiskBytes != null && maxDiskBytes < 0)
+          || (minReplicas != null && (minReplicas < 1 || minReplicas > Short.MAX_VALUE))) {
+        throw new InvalidRequestException(
+            "A limit cannot be negative, and min_replicas must be from 1 to 32767.");
+      }
+    }
+
+    public boolean isEmpty() {
+      return maxPartitions == null && minReplicas == null && maxDiskBytes == null;
+    }
+
+    /// Replaces the prefix's row in that image. Without any limit, it removes the row.
+    public Put put(MetadataImage image) {
+      return PrefixLimit.TABLE.put(
+          image,
+          prefix,
+          isEmpty() ? null : new PrefixLimit(maxPartitions, minReplicas, maxDiskBytes));
+    }
+
+    /// As `millrace quota set` takes them.
+    public String values() {
+      return ((maxPartitions == null ? "" : " max_partitions=" + maxPartitions)
+              + (minReplicas == null ? "" : " min_replicas=" + minReplicas)
+              + (maxDiskBytes == null ? "" : " max_disk_bytes=" + maxDiskBytes))
+          .strip();
+    }
+
+    @Override
+    public String describe() {
+      return "limits of prefix " + prefix;
     }
   }
 

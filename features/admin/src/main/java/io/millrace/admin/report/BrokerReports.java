@@ -25,6 +25,13 @@ public final class BrokerReports {
           Topics.class,
           new TypeReference<>() {});
 
+  public static final Operation<Topics, ClusterReport<List<LedPartition>>> OWN_PARTITIONS =
+      Operation.filtered(
+          "own-partitions",
+          "The same as partitions, for a caller that may describe only topics.",
+          Topics.class,
+          new TypeReference<>() {});
+
   public static final Operation<Topics, ClusterReport<List<ReaderPlace>>> FETCH_POSITIONS =
       Operation.status(
           "fetch-positions",

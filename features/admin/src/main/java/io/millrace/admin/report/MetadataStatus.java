@@ -5,6 +5,7 @@ import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param unreportedBrokers see [RepairStatus#unreportedBrokers]
 /// @param pausedCopies the new replicas of this broker that do not fit on their disk
 /// @param emptyBroker whether this broker has no replica, although it could relieve the others
+/// @param exceededLimits one line for each prefix that is beyond its limits; null before 0.9
 public record MetadataStatus(
     String incarnationId,
     int restores,
@@ -28,18 +30,19 @@ public record MetadataStatus(
     long repairStartsInMs,
     List<Integer> unreportedBrokers,
     List<TopicPartition> pausedCopies,
-    boolean emptyBroker) {
+    boolean emptyBroker,
+    @Nullable List<String> exceededLimits) {
   public static final Operation<Operation.NoParameters, ClusterReport<MetadataStatus>> OPERATION =
       Operation.status(
           "metadata-status",
-          "The cluster's incarnation id, restores of its metadata, logs that the restored metadata does not list, and the repair of lost replicas.",
+          "The cluster's incarnation id, restores of its metadata, logs that the restored metadata does not list, the repair of lost replicas, and prefixes beyond their limits.",
           Operation.NoParameters.class,
           new TypeReference<>() {});
 
   /// A `-stray` folder with records that restored metadata does not assign to the broker.
   public record UnlistedLog(TopicPartition partition, String folder) {}
 
-  public MetadataStatus restrictedTo(Predicate<String> topics) {
+  public MetadataStatus restrictedTo(Predicate<String> topics, UnaryOperator<String> redact) {
     return new MetadataStatus(
         incarnationId,
         restores,
@@ -49,6 +52,7 @@ public record MetadataStatus(
         repairStartsInMs,
         unreportedBrokers,
         pausedCopies.stream().filter(it -> topics.test(it.topic())).toList(),
-        emptyBroker);
+        emptyBroker,
+        exceededLimits == null ? null : exceededLimits.stream().map(redact).toList());
   }
 }

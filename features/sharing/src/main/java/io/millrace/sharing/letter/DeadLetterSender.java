@@ -156,7 +156,11 @@ public final class DeadLetterSender {
     String name = letters.settings().deadLetterTopic();
     String prefix =
         broker.getString(GroupCoordinatorConfig.ERRORS_DEADLETTERQUEUE_TOPIC_NAME_PREFIX_CONFIG);
-    if (!name.startsWith(prefix)) {
+    // Kafka's default would put the letters outside the prefix of a team.
+    if (broker
+            .originals()
+            .containsKey(GroupCoordinatorConfig.ERRORS_DEADLETTERQUEUE_TOPIC_NAME_PREFIX_CONFIG)
+        && !name.startsWith(prefix)) {
       throw new ApiException("the topic's name must start with " + prefix);
     }
     if (name.equals(letters.source().id().topic())) {

@@ -30,8 +30,9 @@ record ImageBackup(MetadataImage image, BackupSecrets secrets, Entropy entropy) 
     List<BackupItem> items = new ArrayList<>(offsets == null ? List.of() : offsets);
     List<String> omitted = new ArrayList<>();
     items.addAll(topics(image));
-    items.addAll(acls(image));
-    items.addAll(quotas(image));
+    items.addAll(BackupItem.Acl.all(image));
+    items.addAll(BackupItem.Quota.all(image));
+    items.addAll(BackupItem.Limit.all(image));
     items.addAll(BackupItem.Revocation.all(image));
     addUsers(items, omitted);
     addSettings(items, omitted);
@@ -77,38 +78,6 @@ record ImageBackup(MetadataImage image, BackupSecrets secrets, Entropy entropy) 
             .orElse(1);
     return new BackupItem.Topic(
         topic.name(), topic.id().toString(), topic.partitions().size(), replicas, settings);
-  }
-
-  static List<BackupItem.Acl> acls(MetadataImage image) {
-    return image.acls().acls().values().stream()
-        .map(acl ->
-            new BackupItem.Acl(
-                acl.principal(),
-                acl.host(),
-                acl.permissionType(),
-                acl.operation(),
-                acl.resourceType(),
-                acl.patternType(),
-                acl.resourceName()))
-        .toList();
-  }
-
-  private static List<BackupItem.Quota> quotas(MetadataImage image) {
-    List<BackupItem.Quota> quotas = new ArrayList<>();
-    image
-        .clientQuotas()
-        .entities()
-        .forEach((entity, values) -> {
-          var parts =
-              new TreeMap<>(entity.entries())
-                  .entrySet().stream()
-                      .map(part -> new BackupItem.Quota.Entity(part.getKey(), part.getValue()))
-                      .toList();
-          values
-              .quotas()
-              .forEach((key, value) -> quotas.add(new BackupItem.Quota(parts, key, value)));
-        });
-    return quotas;
   }
 
   private void addUsers(List<BackupItem> items, List<String> omitted) {

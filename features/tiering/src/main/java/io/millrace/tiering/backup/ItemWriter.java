@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -35,8 +36,9 @@ record ItemWriter(BackupHost host) {
   CompletableFuture<?> write(BackupContents items) {
     var offsets = new OffsetWriter(host);
     var revocations = items.revocations().stream().map(it -> it.table().put(it.id(), it.subject()));
+    var limits = items.limits().stream().map(it -> it.put(host.image().get()));
     return host.rows()
-        .write(revocations.toList())
+        .write(Stream.concat(revocations, limits).toList())
         .thenCompose(_ -> all(items.users(), this::createUser))
         .thenCompose(_ -> all(items.acls(), this::createAcl))
         .thenCompose(_ -> all(items.quotas(), this::setQuota))

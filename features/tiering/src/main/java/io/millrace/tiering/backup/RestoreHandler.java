@@ -20,6 +20,7 @@ record RestoreHandler(Supplier<BackupHost> hosts)
   @Override
   public CompletionStage<RestorePlan> plan(OperationContext context, RestoreRequest request) {
     request.contents().items().forEach(item -> authorize(context, item));
+    request.contents().limits().forEach(BackupItem.Limit::validate);
     BackupHost host = hosts.get();
     var groups =
         request.contents().offsets().stream().map(OffsetReader.Group::of).distinct().toList();
@@ -41,7 +42,7 @@ record RestoreHandler(Supplier<BackupHost> hosts)
           context.require(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
       case BackupItem.Setting setting when setting.type() == ConfigResource.Type.GROUP ->
           context.require(AclOperation.ALTER_CONFIGS, ResourceType.GROUP, setting.resource());
-      case BackupItem.Setting _, BackupItem.Quota _ ->
+      case BackupItem.Setting _, BackupItem.Quota _, BackupItem.Limit _ ->
           context.require(AclOperation.ALTER_CONFIGS, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
       case BackupItem.Topic _ ->
           context.require(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);

@@ -12,6 +12,7 @@ import io.millrace.admin.text.Secrets;
 import io.millrace.metadata.controller.TopicOrigin;
 import io.millrace.metadata.identity.ClusterIncarnation;
 import io.millrace.metadata.identity.TopicDeletion;
+import io.millrace.metadata.limit.PrefixLimit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -26,7 +27,6 @@ import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.controller.RestoredUsers;
 import org.apache.kafka.image.ClientQuotaImage;
 import org.apache.kafka.image.MetadataImage;
@@ -55,7 +55,7 @@ final class RestorePlanner {
     this.image = image;
     this.secrets = secrets;
     this.review = review;
-    this.acls = new HashSet<>(ImageBackup.acls(image));
+    this.acls = new HashSet<>(BackupItem.Acl.all(image));
     committed.forEach(it -> offsets.put(it.describe(), it.offset()));
   }
 
@@ -116,18 +116,19 @@ final class RestorePlanner {
       case BackupItem.Revocation revocation ->
           revocation.table().contains(image, revocation.id()) ? State.EQUAL : State.MISSING;
       case BackupItem.Acl acl -> acls.contains(acl) ? State.EQUAL : State.MISSING;
-      case BackupItem.Quota quota -> {
-        Map<String, @Nullable String> entity = new HashMap<>();
-        quota.entity().forEach(part -> entity.put(part.type(), part.name()));
-        yield compare(
-            image
-                .clientQuotas()
-                .entities()
-                .getOrDefault(new ClientQuotaEntity(entity), ClientQuotaImage.EMPTY)
-                .quotas()
-                .get(quota.key()),
-            it -> it == quota.value());
-      }
+      case BackupItem.Quota quota ->
+          compare(
+              image
+                  .clientQuotas()
+                  .entities()
+                  .getOrDefault(quota.quotaEntity(), ClientQuotaImage.EMPTY)
+                  .quotas()
+                  .get(quota.key()),
+              it -> it == quota.value());
+      case BackupItem.Limit limit ->
+          compare(
+              PrefixLimit.TABLE.get(image, limit.prefix()),
+              it -> BackupItem.Limit.of(limit.prefix(), it).equals(limit));
       // A comparison with plain text would let a caller guess a secret.
       case BackupItem.Setting setting ->
           compare(

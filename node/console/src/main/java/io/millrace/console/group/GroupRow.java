@@ -44,7 +44,7 @@ public record GroupRow(
   /// False for a group that only stores the progress of a send-back.
   @JsonIgnore
   public boolean isConsumer() {
-    return !id.startsWith(DeadLetters.GROUP_PREFIX);
+    return !DeadLetters.isProgressGroup(id);
   }
 
   GroupRow withReason(String text, @Nullable String advice) {

@@ -221,7 +221,10 @@ class SendTest {
     resumed.work().run((_, _) -> {});
     node.awaitCommitMarkers();
 
-    node.admin().deleteConsumerGroups(List.of("millrace-send-back.late.dlq")).all().get();
+    node.admin()
+        .deleteConsumerGroups(List.of("millrace-send-back.late.dlq", "late.dlq.millrace-send-back"))
+        .all()
+        .get();
 
     assertThat(plan(ALICE, request).plan().rows().toString())
         .contains("2 more records", "No progress");

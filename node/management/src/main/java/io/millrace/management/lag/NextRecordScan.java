@@ -3,6 +3,9 @@ package io.millrace.management.lag;
 import io.millrace.admin.group.NextRecord;
 import io.millrace.log.LogRead;
 import io.millrace.log.LogView;
+import io.millrace.log.codec.LargeBatches;
+import io.millrace.log.codec.RecordStream;
+import io.millrace.log.codec.UnreadableBatchException;
 import io.millrace.log.format.BatchHeader;
 import io.millrace.log.format.BatchScanner;
 import io.millrace.log.producer.ActiveProducer;
@@ -15,21 +18,26 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.zip.CRC32C;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the [NextRecord]s of one request in the logs of a leader. Reads only batch headers, and
-/// usually one per partition. Blocks.
+/// Finds the [NextRecord]s of one request in the logs of a leader. That reads only batch headers,
+/// and usually one per partition. Blocks.
 final class NextRecordScan {
   /// For the whole request. A later one continues where a result ends.
   private static final int MAX_BATCHES = 100_000;
+
+  /// Read and decompressed for the timestamps of one request.
+  private static final int MAX_OPENED_BYTES = 64 << 20;
 
   /// The cost of a lookup in the transaction index.
   private static final int BATCHES_PER_LOOKUP = 50;
 
   private final ByteBuffer buffer = ByteBuffer.allocate(16 << 10);
   private int batches;
+  private long openedBytes;
 
   /// Null if the log cannot be read here, as in remote storage.
   @Nullable NextRecord find(Partition partition, long from) {
@@ -59,6 +67,55 @@ final class NextRecordScan {
       return null;
     } catch (IOException _) {
       return null; // Fetches and the scrub report the disk's errors.
+    }
+  }
+
+  /// The timestamp of the first record at or after the offset, within one batch. Null if it cannot
+  /// be read here, or the request has opened too many batches.
+  @Nullable Long timestamp(Partition partition, long offset) {
+    Step step = new Step(offset);
+    if (partition.query(-1, step::begin).error() != Errors.NONE
+        || !(step.read instanceof LogRead.Data(FileSlice slice, _))) {
+      return null;
+    }
+    try {
+      var batch =
+          new BatchScanner(
+              slice.file(), slice.position(), slice.position() + slice.length(), buffer.clear());
+      if (!batch.next() || batch.magic() < RecordBatch.MAGIC_VALUE_V2) {
+        return null;
+      }
+      if (BatchHeader.isLogAppendTime(batch.header(), batch.at())) {
+        return batch.maxTimestamp();
+      }
+      return batch.size() > MAX_OPENED_BYTES - openedBytes
+          ? null
+          : open(slice, batch.size(), offset);
+    } catch (IOException | UnreadableBatchException _) {
+      return null;
+    } finally {
+      slice.release();
+    }
+  }
+
+  private @Nullable Long open(FileSlice slice, int size, long offset)
+      throws IOException, UnreadableBatchException {
+    openedBytes += size;
+    try (LargeBatches.Turn _ = LargeBatches.await(size)) {
+      ByteBuffer bytes = ByteBuffer.allocate(size);
+      while (bytes.hasRemaining()
+          && slice.file().read(bytes, slice.position() + bytes.position()) > 0) {}
+      if (bytes.hasRemaining() || !BatchHeader.holds(bytes, 0, size, new CRC32C())) {
+        return null;
+      }
+      try (RecordStream records = RecordStream.openStored(bytes.clear())) {
+        boolean found = false;
+        while (!found && records.next()) {
+          found = records.offset() >= offset;
+        }
+        openedBytes += records.bytesRead();
+        return found && records.timestamp() >= 0 ? records.timestamp() : null;
+      }
     }
   }
 

@@ -75,6 +75,7 @@ public final class TestCluster {
                     .processBrokerHeartbeat(context, heartbeat)
                     .thenApply(ControllerHost::toResponse),
             new Reassignments(controller, (_, _) -> CompletableFuture.completedFuture(null)),
+            null,
             (listener, header, request, onResponse) ->
                 onResponse.accept(emptyAnswer(header.requestApiKey())),
             clock,

@@ -54,6 +54,7 @@ final class BackupCommands {
                   case BackupItem.Acl acl -> shared.contains(acl.resource());
                   case BackupItem.User _,
                       BackupItem.Quota _,
+                      BackupItem.Limit _,
                       BackupItem.Setting _,
                       BackupItem.Revocation _ ->
                       false;

@@ -28,8 +28,18 @@ public record DeadLetters(
     Query query,
     Places.Bounds bounds,
     boolean again) {
-  /// Begins the name of each group that stores progress.
-  public static final String GROUP_PREFIX = "millrace-send-back.";
+  private static final String NAME = "millrace-send-back";
+
+  /// Whether the group stores the progress of a send-back.
+  public static boolean isProgressGroup(String group) {
+    return group.startsWith(NAME + ".") || group.contains("." + NAME);
+  }
+
+  /// The group that stores the progress, and the transactional id. Further groups begin with it. It
+  /// lies within the prefix of the team that owns the topic.
+  public static String group(String topic) {
+    return topic + "." + NAME;
+  }
 
   /// @param search chooses some of the records; empty for all
   public static DeadLetters of(
@@ -38,9 +48,13 @@ public record DeadLetters(
     return new DeadLetters(from, to, search, QueryParser.parse(search), bounds, again);
   }
 
-  /// The group that stores the progress, and the transactional id. Further groups begin with it.
-  public String group() {
-    return GROUP_PREFIX + from();
+  String group() {
+    return group(from());
+  }
+
+  /// The same in release 0.8. Users may have ACLs for only one of the two names.
+  String formerGroup() {
+    return NAME + "." + from();
   }
 
   CallFailure lacksGroupAcl() {

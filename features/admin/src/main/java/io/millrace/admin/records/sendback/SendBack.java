@@ -15,9 +15,11 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
@@ -66,22 +68,12 @@ public final class SendBack {
   /// @return how many records went back now
   public long run(TopicReader reader, Survey plan, Plan.Progress progress)
       throws CallFailure, IOException, InterruptedException {
-    Map<String, Object> settings =
-        Map.of(
-            "transactional.id",
-            letters.group(),
-            "max.request.size",
-            1 << 30,
-            "buffer.memory",
-            64L << 20,
-            "linger.ms",
-            5,
-            "compression.type",
-            "lz4");
-    try (Producer<byte[], byte[]> producer = clients.producer(settings)) {
-      producer.initTransactions();
+    try (Producer<byte[], byte[]> producer = startProducer()) {
       // Only now is the last transaction of whoever was at it before over.
       SentLetters stored = SentLetters.read(clients.admin(), letters);
+      plan.ranges().keySet().stream()
+          .findFirst()
+          .ifPresent(it -> dropDeniedGroup(producer, stored.groups(), it));
       reader
           .offsets(plan.ranges().keySet(), OffsetSpec.earliest())
           .forEach((partition, start) -> stored.of(partition).onLogStart(start));
@@ -106,6 +98,56 @@ public final class SendBack {
       throw new CallFailure(409, "Another run has taken over sending these records back");
     } catch (KafkaException e) {
       throw explain(e);
+    }
+  }
+
+  private Producer<byte[], byte[]> startProducer() {
+    try {
+      return startProducer(letters.group());
+    } catch (KafkaException e) {
+      if (!(e instanceof TransactionalIdAuthorizationException
+          || e.getCause() instanceof TransactionalIdAuthorizationException)) {
+        throw e;
+      }
+      return startProducer(letters.formerGroup());
+    }
+  }
+
+  private Producer<byte[], byte[]> startProducer(String id) {
+    Map<String, Object> settings =
+        Map.of(
+            "transactional.id",
+            id,
+            "max.request.size",
+            1 << 30,
+            "buffer.memory",
+            64L << 20,
+            "linger.ms",
+            5,
+            "compression.type",
+            "lz4");
+    Producer<byte[], byte[]> producer = clients.producer(settings);
+    try {
+      producer.initTransactions();
+      return producer;
+    } catch (KafkaException e) {
+      producer.close();
+      throw e;
+    }
+  }
+
+  /// A user may be allowed to describe both groups, but to commit to only one. An aborted commit
+  /// shows that before any record is written.
+  private void dropDeniedGroup(Producer<byte[], byte[]> producer, List<String> ids, int partition) {
+    var trial = Map.of(new TopicPartition(letters.from(), partition), new OffsetAndMetadata(0));
+    for (int i = 0; i < ids.size() && ids.size() > 1; i++) {
+      producer.beginTransaction();
+      try {
+        producer.sendOffsetsToTransaction(trial, groups.computeIfAbsent(ids.get(i), this::group));
+      } catch (GroupAuthorizationException _) {
+        ids.remove(i);
+      }
+      producer.abortTransaction();
     }
   }
 

@@ -3,6 +3,7 @@ package io.millrace.admin.records.sendback;
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.records.read.StoredRecord;
 import io.millrace.admin.records.read.TopicReader;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,9 +18,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 
 /// The stored progress of a dead-letter topic, which all queries share. [SentOffsets] has the
-/// format.
+/// format. It is kept under each of the two names for which the user has ACLs, so that a team and
+/// an operator see what the other has sent.
 final class SentLetters {
   private final DeadLetters letters;
+  private final List<String> groups = new ArrayList<>();
   private final Map<Integer, SentOffsets> partitions = new HashMap<>();
 
   /// What release 0.8 has covered with the same query. It had a group for each.
@@ -49,29 +52,51 @@ final class SentLetters {
     }
   }
 
-  private void readGroups(Admin admin) throws ExecutionException, InterruptedException {
+  private void readGroup(Admin admin, String group)
+      throws ExecutionException, InterruptedException {
     Map<Long, Map<Integer, OffsetAndMetadata>> pages = new HashMap<>();
-    for (var main : commits(admin, letters.group()).entrySet()) {
+    for (var main : commits(admin, group).entrySet()) {
       var offsets = new SentOffsets(main.getValue());
-      partitions.put(main.getKey(), offsets);
-      known.add(main.getKey());
+      boolean whole = true;
       for (long page : SentOffsets.listedPages(main.getValue())) {
         Map<Integer, OffsetAndMetadata> commits = pages.get(page);
         if (commits == null) {
-          commits = commits(admin, pageGroup(page));
+          commits = commits(admin, pageGroup(group, page));
           pages.put(page, commits);
         }
-        if (!(commits.get(main.getKey()) instanceof OffsetAndMetadata commit)
-            || !offsets.load(page, commit)) {
-          known.remove(main.getKey());
+        whole &=
+            commits.get(main.getKey()) instanceof OffsetAndMetadata commit
+                && offsets.load(page, commit);
+      }
+      of(main.getKey()).addAll(offsets);
+      if (whole) {
+        known.add(main.getKey());
+      }
+    }
+  }
+
+  private void readGroups(Admin admin) throws ExecutionException, InterruptedException {
+    for (String group : List.of(letters.group(), letters.formerGroup())) {
+      try {
+        readGroup(admin, group);
+        groups.add(group);
+      } catch (ExecutionException e) {
+        if (!(e.getCause() instanceof GroupAuthorizationException)
+            || (groups.isEmpty() && group.equals(letters.formerGroup()))) {
+          throw e;
         }
       }
     }
   }
 
+  /// The groups that [#add] writes to. The caller removes those that it may not write.
+  List<String> groups() {
+    return groups;
+  }
+
   private void readQueryGroup(Admin admin) throws ExecutionException, InterruptedException {
     try {
-      commits(admin, letters.group() + "." + Integer.toHexString(letters.search().hashCode()))
+      commits(admin, letters.formerGroup() + "." + Integer.toHexString(letters.search().hashCode()))
           .forEach((partition, commit) -> byQuery.put(partition, new SentOffsets(commit)));
     } catch (ExecutionException e) {
       // Without that ACL, this user could not run the query with 0.8.
@@ -96,8 +121,8 @@ final class SentLetters {
     return commits;
   }
 
-  private String pageGroup(long page) {
-    return letters.group() + ".page-" + page;
+  private static String pageGroup(String group, long page) {
+    return group + ".page-" + page;
   }
 
   SentOffsets of(int partition) {
@@ -128,10 +153,12 @@ final class SentLetters {
     var partition = new TopicPartition(letters.from(), step.partition());
     SentOffsets offsets = of(step.partition());
     Map<String, Map<TopicPartition, OffsetAndMetadata>> commits = new TreeMap<>();
-    offsets
-        .add(step.from(), step.until(), left)
-        .forEach((page, commit) -> commits.put(pageGroup(page), Map.of(partition, commit)));
-    commits.put(letters.group(), Map.of(partition, offsets.mainCommit()));
+    var pages = offsets.add(step.from(), step.until(), left);
+    for (String group : groups) {
+      pages.forEach(
+          (page, commit) -> commits.put(pageGroup(group, page), Map.of(partition, commit)));
+      commits.put(group, Map.of(partition, offsets.mainCommit()));
+    }
     return commits;
   }
 }

@@ -27,6 +27,9 @@ final class SentOffsets {
   private final Map<Long, BitSet> pages = new TreeMap<>();
   private Ranges ranges;
 
+  /// False while a group may lack the pages that came from another.
+  private boolean pagesWritten = true;
+
   SentOffsets() {
     ranges = Ranges.NONE;
   }
@@ -48,6 +51,14 @@ final class SentOffsets {
     } catch (IllegalArgumentException _) {
       return false;
     }
+  }
+
+  /// Adds the progress that another group has stored.
+  void addAll(SentOffsets other) {
+    other.ranges.ends().forEach((from, until) -> ranges = ranges.with(from, until));
+    other.pages.forEach(
+        (number, page) -> pages.computeIfAbsent(number, _ -> new BitSet()).or(page));
+    pagesWritten = false;
   }
 
   /// No offset from `offset` up to the result is left to send.
@@ -98,6 +109,10 @@ final class SentOffsets {
         .removeIf(it ->
             next(it.getKey() * PAGE_OFFSETS)
                 >= it.getKey() * PAGE_OFFSETS + it.getValue().length());
+    if (!pagesWritten) {
+      changed.putAll(pages);
+      pagesWritten = true;
+    }
     Map<Long, OffsetAndMetadata> commits = new TreeMap<>();
     changed.forEach((number, page) ->
         commits.put(

@@ -34,8 +34,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.controller.Controller;
+import org.apache.kafka.controller.LimitChecks;
 import org.apache.kafka.controller.LinkRecords;
-import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.SettingRecords;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// those who may. The controller's own validator has the last word on the values.
 record AlterConfigsCalls(
     Controller controller,
+    @Nullable LimitChecks limits,
     ControllerContexts contexts,
     Authorization authorization,
     Supplier<MetadataFacts> facts,
@@ -120,10 +121,8 @@ record AlterConfigsCalls(
     changes.refuseIf((resource, values) ->
         Reviewer.refusal(Configure.replacing(resource, values, current), current));
     var decided =
-        !body.validateOnly()
-                && !changes.accepted.isEmpty()
-                && controller instanceof QuorumController quorum
-            ? records(quorum, request, changes.accepted, forwarded)
+        !changes.accepted.isEmpty() && limits != null
+            ? records(limits, request, changes.accepted, body.validateOnly(), forwarded)
                 .replace(changes.accepted, forwarded)
             : controller.legacyAlterConfigs(
                 contexts.of(request), changes.accepted, body.validateOnly(), forwarded);
@@ -180,10 +179,8 @@ record AlterConfigsCalls(
     changes.refuseIf((resource, operations) ->
         Reviewer.refusal(SettingChange.resolve(resource, asList(operations), current), current));
     var decided =
-        !body.validateOnly()
-                && !changes.accepted.isEmpty()
-                && controller instanceof QuorumController quorum
-            ? records(quorum, request, changes.accepted, forwarded)
+        !changes.accepted.isEmpty() && limits != null
+            ? records(limits, request, changes.accepted, body.validateOnly(), forwarded)
                 .alter(changes.accepted, forwarded)
             : controller.incrementalAlterConfigs(
                 contexts.of(request), changes.accepted, body.validateOnly(), forwarded);
@@ -257,14 +254,16 @@ record AlterConfigsCalls(
   }
 
   private SettingRecords records(
-      QuorumController quorum,
+      LimitChecks checks,
       Request request,
       Map<ConfigResource, ? extends Map<String, ?>> changes,
+      boolean validateOnly,
       boolean forwarded) {
     return new SettingRecords(
-        quorum,
+        checks,
         contexts.of(request),
-        namesDeadLetters(changes) ? deadLetters().author(request.caller(), forwarded) : null);
+        namesDeadLetters(changes) ? deadLetters().author(request.caller(), forwarded) : null,
+        validateOnly);
   }
 
   private DeadLetterAuthorization deadLetters() {

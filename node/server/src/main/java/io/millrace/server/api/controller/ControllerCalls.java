@@ -54,10 +54,12 @@ import org.apache.kafka.common.security.auth.KafkaPrincipalSerde;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
 import org.apache.kafka.controller.EligibleLeaders;
+import org.apache.kafka.controller.LimitChecks;
 import org.apache.kafka.controller.RestoredUsers;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.metadata.BrokerRegistrationReply;
 import org.apache.kafka.server.config.ServerConfigs;
+import org.jspecify.annotations.Nullable;
 
 /// All that a controller does for others, by API. Immutable; any thread.
 public final class ControllerCalls {
@@ -66,6 +68,7 @@ public final class ControllerCalls {
   private final Registrations registrations;
   private final Heartbeats heartbeats;
   private final Reassignments reassignments;
+  private final @Nullable LimitChecks limits;
   private final ControllerContexts contexts;
   private final Authorization authorization;
   private final Supplier<MetadataFacts> facts;
@@ -88,12 +91,14 @@ public final class ControllerCalls {
         ControllerRequestContext context, BrokerHeartbeatRequestData request);
   }
 
+  /// @param limits null unless the controller is a `QuorumController`
   /// @param clock the controller's own
   public ControllerCalls(
       Controller controller,
       Registrations registrations,
       Heartbeats heartbeats,
       Reassignments reassignments,
+      @Nullable LimitChecks limits,
       QuorumRequests raft,
       Clock clock,
       ClientQuotas quotas,
@@ -105,6 +110,7 @@ public final class ControllerCalls {
     this.registrations = registrations;
     this.heartbeats = heartbeats;
     this.reassignments = reassignments;
+    this.limits = limits;
     this.raft = raft;
     this.contexts = new ControllerContexts(clock, quotas);
     this.authorization = authorization;
@@ -120,7 +126,7 @@ public final class ControllerCalls {
 
   private void topics() {
     boolean deletion = config.values().getBoolean(ServerConfigs.DELETE_TOPIC_ENABLE_CONFIG);
-    put(ApiKeys.CREATE_TOPICS, new CreateTopicsCall(controller, contexts, authorization));
+    put(ApiKeys.CREATE_TOPICS, new CreateTopicsCall(controller, limits, contexts, authorization));
 
     put(
         ApiKeys.DELETE_TOPICS,
@@ -136,9 +142,12 @@ public final class ControllerCalls {
         });
     this.<AlterPartitionReassignmentsRequestData>put(
         ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
-        (request, body, _) -> {
+        (request, body, forwarded) -> {
           authorization.requireOnCluster(request.caller(), AclOperation.ALTER);
-          return reassignments.alter(contexts.of(request, body.timeoutMs()), body);
+          var context = contexts.of(request, body.timeoutMs());
+          boolean limited = ControllerCall.isFromClient(request, forwarded, authorization);
+          return reassignments.alter(
+              limited ? new LimitChecks.ClientContext(context) : context, body);
         });
     this.<ListPartitionReassignmentsRequestData>put(
         ApiKeys.LIST_PARTITION_REASSIGNMENTS,
@@ -150,7 +159,7 @@ public final class ControllerCalls {
 
   private void configs(BrokerLoggers loggers) {
     AlterConfigsCalls alter =
-        new AlterConfigsCalls(controller, contexts, authorization, facts, loggers);
+        new AlterConfigsCalls(controller, limits, contexts, authorization, facts, loggers);
     put(ApiKeys.ALTER_CONFIGS, alter::alter);
     put(ApiKeys.INCREMENTAL_ALTER_CONFIGS, alter::alterIncrementally);
     this.<UpdateFeaturesRequestData>put(

@@ -21,12 +21,17 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
+import org.apache.kafka.controller.LimitChecks;
 import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.controller.RestoredTopics;
+import org.jspecify.annotations.Nullable;
 
 /// CreateTopics: drops names that come twice, that may not be created, and the metadata log's own.
 record CreateTopicsCall(
-    Controller controller, ControllerContexts contexts, Authorization authorization)
+    Controller controller,
+    @Nullable LimitChecks limits,
+    ControllerContexts contexts,
+    Authorization authorization)
     implements ControllerCall<CreateTopicsRequestData> {
 
   /// Of all topics together.
@@ -117,7 +122,9 @@ record CreateTopicsCall(
             ProducerIds.nextEra(origin.highestProducerId()));
       }
     }
-    return controller.createTopics(context, body, describable, forwarded);
+    return limits != null && ControllerCall.isFromClient(request, forwarded, authorization)
+        ? limits.createTopics(context, body, describable, forwarded)
+        : controller.createTopics(context, body, describable, forwarded);
   }
 
   /// Kafka's controller has the same bound, but adds the partitions up in 32 bits: two topics of

@@ -66,6 +66,7 @@ class ControllerForwarderTest {
                   .processBrokerHeartbeat(context, heartbeat)
                   .thenApply(ControllerHost::toResponse),
           new Reassignments(controller, (_, _) -> CompletableFuture.completedFuture(null)),
+          null,
           (_, _, _, onResponse) -> onResponse.accept(new DescribeQuorumResponseData()),
           FakeClock.STOPPED,
           ClientQuotas.usual(FakeClock.STOPPED),
