@@ -12,6 +12,8 @@ import java.util.Properties;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.transaction.TransactionLogConfig;
 import org.apache.kafka.server.config.DynamicBrokerConfig;
@@ -20,6 +22,8 @@ import org.apache.kafka.server.config.ServerLogConfigs;
 /// A broker's configuration as of one metadata image: Kafka's defaults, under the node's static
 /// properties, under the cluster-wide ones, under those set for this broker. Immutable.
 public final class EffectiveConfig {
+  /// Holds the largest state of an ordered share-partition, which is written as one record.
+  private static final int SHARE_SNAPSHOT_BYTES = 8 << 20;
 
   private final Map<String, String> staticProperties;
   private final Map<String, String> clusterProperties;
@@ -143,7 +147,11 @@ public final class EffectiveConfig {
     if (AddedTopicSettings.alwaysSyncs(topic)) {
       overrides.put(LogConfig.WRITE_CACHING, "false");
     }
-    return overrides.isEmpty() ? logDefaults : logDefaults.with(overrides);
+    LogConfig config = overrides.isEmpty() ? logDefaults : logDefaults.with(overrides);
+    return topic.equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)
+            && config.maxMessageBytes() < SHARE_SNAPSHOT_BYTES
+        ? config.with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, SHARE_SNAPSHOT_BYTES)
+        : config;
   }
 
   private static Map<String, String> topicDefaultsAsText(KafkaValues values) {

@@ -25,6 +25,7 @@ import io.millrace.simulation.scene.MemberRecordScenes;
 import io.millrace.simulation.scene.MetadataBackupScenes;
 import io.millrace.simulation.scene.MissedDeletionScenes;
 import io.millrace.simulation.scene.MissingKeyScenes;
+import io.millrace.simulation.scene.OrderScenes;
 import io.millrace.simulation.scene.PausedLeaderScenes;
 import io.millrace.simulation.scene.QueueScenes;
 import io.millrace.simulation.scene.RejoinScenes;
@@ -103,6 +104,11 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> queues() {
     return SharedLoader.scenes(QueueScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> orderedQueues() {
+    return SharedLoader.scenes(OrderScenes.class);
   }
 
   @TestFactory

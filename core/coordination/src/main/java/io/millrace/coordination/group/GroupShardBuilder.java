@@ -4,6 +4,7 @@ import io.millrace.coordination.group.budget.BudgetedGroupShard;
 import io.millrace.coordination.group.rebalance.RebalanceHistory;
 import io.millrace.coordination.group.rebalance.RebalanceRecorder;
 import io.millrace.coordination.shard.CoordinatorBudget;
+import io.millrace.metadata.config.QueueSettings;
 import io.millrace.metadata.raft.KafkaTime;
 import io.millrace.runtime.Clock;
 import io.millrace.runtime.Invariant;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
   private static final String EXPIRY_TIMER = "expire-group-metadata";
 
+  private final GroupConfigManager groupConfigs;
   private final Clock clock;
   private final CoordinatorBudget budget;
   private final RebalanceHistory history;
@@ -44,6 +46,7 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
       RebalanceHistory history,
       CopiedOffsetFilter filter) {
     super(config, groupConfigs);
+    this.groupConfigs = groupConfigs;
     this.clock = clock;
     this.budget = budget;
     this.history = history;
@@ -74,7 +77,15 @@ final class GroupShardBuilder extends GroupCoordinatorShard.Builder {
             budget,
             Invariant.present(timer, "timer"));
     shard.setOffsetFilter(filter);
+    shard.wrapShareAssignor(configured -> new OrderedAssignor(configured, this::isOrdered));
     return shard;
+  }
+
+  private boolean isOrdered(String group) {
+    return groupConfigs
+        .groupConfig(group)
+        .filter(it -> QueueSettings.isOrdered(it.originals().get(QueueSettings.ORDER)))
+        .isPresent();
   }
 
   @Override

@@ -2,7 +2,12 @@ package io.millrace.coordination.share;
 
 import io.millrace.peer.WireTags;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
@@ -13,21 +18,35 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 /// @param logEpoch the latest leader epoch of the log that the state refers to, or -1
 /// @param deleted the offsets that were deleted from the log before they were finished
 /// @param deletedAtMs when that count last grew
-public record ShareHistory(int logEpoch, long deleted, long deletedAtMs) {
-  public static final ShareHistory UNKNOWN = new ShareHistory(-1, 0, 0);
+/// @param heldKeys the words of a bit set: the keys of an ordered group that wait for a lost lock
+public record ShareHistory(int logEpoch, long deleted, long deletedAtMs, List<Long> heldKeys) {
+  public static final ShareHistory UNKNOWN = new ShareHistory(-1, 0, 0, List.of());
 
   private static final int SIZE = Integer.BYTES + 2 * Long.BYTES;
 
+  /// The reports of release 0.8 have no held keys.
+  public ShareHistory {
+    heldKeys = Objects.requireNonNullElse(heldKeys, List.of());
+  }
+
   public static ShareHistory of(Message message) {
     return field(message, WireTags.SHARE_HISTORY, SIZE)
-        .map(it -> new ShareHistory(it.getInt(), it.getLong(), it.getLong()))
+        .map(it -> new ShareHistory(it.getInt(), it.getLong(), it.getLong(), words(it)))
         .orElse(UNKNOWN);
+  }
+
+  private static List<Long> words(ByteBuffer bytes) {
+    return Stream.generate(bytes::getLong).limit(bytes.remaining() / Long.BYTES).toList();
   }
 
   public void addTo(Message message) {
     if (!equals(UNKNOWN)) {
       ByteBuffer bytes =
-          ByteBuffer.allocate(SIZE).putInt(logEpoch).putLong(deleted).putLong(deletedAtMs);
+          ByteBuffer.allocate(SIZE + heldKeys.size() * Long.BYTES)
+              .putInt(logEpoch)
+              .putLong(deleted)
+              .putLong(deletedAtMs);
+      heldKeys.forEach(bytes::putLong);
       message.unknownTaggedFields().add(new RawTaggedField(WireTags.SHARE_HISTORY, bytes.array()));
     }
   }
@@ -62,12 +81,23 @@ public record ShareHistory(int logEpoch, long deleted, long deletedAtMs) {
   }
 
   public ShareHistory withLogEpoch(int epoch) {
-    return new ShareHistory(epoch, deleted, deletedAtMs);
+    return new ShareHistory(epoch, deleted, deletedAtMs, heldKeys);
+  }
+
+  public ShareHistory withHeldKeys(BitSet keys) {
+    return keys.isEmpty() && heldKeys.isEmpty()
+        ? this
+        : new ShareHistory(
+            logEpoch, deleted, deletedAtMs, LongStream.of(keys.toLongArray()).boxed().toList());
+  }
+
+  public BitSet heldKeyBits() {
+    return BitSet.valueOf(heldKeys.stream().mapToLong(Long::longValue).toArray());
   }
 
   /// The count never falls, because a write that timed out may arrive after later ones.
   public ShareHistory withDeleted(long count, long atMs) {
-    return count > deleted ? new ShareHistory(logEpoch, count, atMs) : this;
+    return count > deleted ? new ShareHistory(logEpoch, count, atMs, heldKeys) : this;
   }
 
   private static Optional<ByteBuffer> field(Message message, int tag, int size) {

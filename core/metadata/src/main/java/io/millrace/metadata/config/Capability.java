@@ -32,6 +32,7 @@ public enum Capability {
   REASSIGNMENT_THROTTLES("0.5", ReassignmentThrottles.KEY),
   DYNAMIC_BALANCER("0.7", "Setting balancer.mode at run time", Nodes.CONTROLLERS),
   DISK_REPORTS("0.8", "Reporting disk usage in heartbeats", Nodes.BROKERS),
+  ORDERED_QUEUES("0.9", "share.order or share.retry.schedule"),
   SYNCED_WRITES("0.9", "Syncing before the acknowledgement by default", Nodes.BROKERS),
   PREFIX_LIMITS("0.9", "A limit of a prefix", Nodes.CONTROLLERS);
 

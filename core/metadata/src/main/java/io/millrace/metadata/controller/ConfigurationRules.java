@@ -128,6 +128,9 @@ final class ConfigurationRules implements ConfigurationValidator {
             && !queue.equals(QueueSettings.of(Map.of()))) {
           require(Capability.QUEUE_SETTINGS);
         }
+        if (queue.addsOrderOrSchedule(QueueSettings.of(existingConfigs))) {
+          require(Capability.ORDERED_QUEUES);
+        }
         given.keySet().removeAll(QueueSettings.DEFINITIONS.names());
         GroupConfig.validate(given, groups, shareGroups);
         checkDeadLetterTopic(given, existingConfigs);

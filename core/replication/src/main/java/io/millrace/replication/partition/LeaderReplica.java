@@ -40,6 +40,7 @@ sealed class LeaderReplica implements ReplicaRole permits MirrorLeader {
   private final RefusedProducers unknownProducers = new RefusedProducers();
   private FollowerProgress[] followers = {};
   private long epochStart;
+  private long epochStartNanos;
   private @Nullable IsrProposal pending;
 
   /// Whether the controller may have heard of [#pending], which must then stay as it is.
@@ -120,10 +121,15 @@ sealed class LeaderReplica implements ReplicaRole permits MirrorLeader {
     }
   }
 
+  long epochAgeNanos() {
+    return host.nanos() - epochStartNanos;
+  }
+
   private void beginEpoch() {
     epochStart = replica.log().logEndOffset();
     recordEpochStart();
     long now = host.nanos();
+    epochStartNanos = now;
     for (FollowerProgress follower : followers) {
       follower.onLeaderEpoch(epochStart, replica.state().isInSync(follower.brokerId()), now);
     }

@@ -17,6 +17,7 @@ public final class PartitionQuery {
   long highWatermark = -1;
   long lastStableOffset = -1;
   long leaderEpochStart = -1;
+  long leaderEpochAgeNanos;
   long logStartOffset = -1;
   long followersLogStart = -1;
 
@@ -48,6 +49,7 @@ public final class PartitionQuery {
             result.highWatermark = replica.highWatermark();
             result.lastStableOffset = replica.stableOffset();
             result.leaderEpochStart = leader == null ? -1 : leader.epochStart();
+            result.leaderEpochAgeNanos = leader == null ? 0 : leader.epochAgeNanos();
             try {
               question.ask(replica.log(), result);
             } catch (DamagedBatchException e) {
@@ -89,6 +91,11 @@ public final class PartitionQuery {
   /// the committed end is not known (KIP-207).
   public long leaderEpochStart() {
     return leaderEpochStart;
+  }
+
+  /// The time since the current leader took over.
+  public long leaderEpochAgeNanos() {
+    return leaderEpochAgeNanos;
   }
 
   public long logStartOffset() {

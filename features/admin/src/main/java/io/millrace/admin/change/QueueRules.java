@@ -9,6 +9,7 @@ import io.millrace.admin.plan.Risk;
 import io.millrace.admin.plan.Risk.Kind;
 import io.millrace.admin.text.Counts;
 import io.millrace.metadata.config.DeadLetterSettings;
+import io.millrace.metadata.config.QueueSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.server.common.ShareVersion;
 
-/// The rules for the state and the dead letters of share groups.
+/// The rules for the state, the order and the dead letters of share groups.
 public final class QueueRules implements Rules {
   private static final String ACCEPTS_LETTERS = "errors.deadletterqueue.group.enable";
   private static final short DEAD_LETTER_LEVEL = ShareVersion.SV_2.featureLevel();
@@ -33,7 +34,8 @@ public final class QueueRules implements Rules {
     }
     if (change instanceof Configure settings
         && settings.resource().type() == ConfigResource.Type.GROUP) {
-      return group(new SettingChange(settings, facts), usage);
+      var group = new SettingChange(settings, facts);
+      return group(group, usage).and(order(group));
     }
     return change.resource().type() == ConfigResource.Type.TOPIC
         ? topic(change, facts)
@@ -145,6 +147,16 @@ public final class QueueRules implements Rules {
         ? Review.of(
             settings.risk(
                 Kind.WEAKENS_GUARANTEE, "Dead letters no longer contain the job's key and value."))
+        : Review.SAFE;
+  }
+
+  private static Review order(SettingChange settings) {
+    return QueueSettings.isOrdered(settings.before(QueueSettings.ORDER))
+            && !QueueSettings.isOrdered(settings.after(QueueSettings.ORDER))
+        ? Review.of(
+            settings.risk(
+                Kind.WEAKENS_GUARANTEE,
+                "The records of a key are delivered in any order, also those that wait now."))
         : Review.SAFE;
   }
 

@@ -3,6 +3,7 @@ package io.millrace.admin.health;
 import io.millrace.admin.api.ClusterReport;
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.report.KeyOrderStatus;
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.report.ShareRetention;
@@ -153,6 +154,22 @@ public final class QueueHealth {
                   ProblemKind.SHARE_WRITE_FAILING,
                   group + ": " + status.failure(),
                   "The broker retries, and archives no record meanwhile.")
+              .on(List.of(status.id()))
+              .inGroup(status.group()));
+    }
+    if (status.order() instanceof KeyOrderStatus order && order.limitReached()) {
+      // Those who see health may have no right to read keys.
+      String cause =
+          order.withoutKey().blocker() instanceof KeyOrderStatus.Blocker blocker
+              ? ": " + blocker.describe()
+              : "";
+      return Optional.of(
+          Problem.of(
+                  ProblemKind.SHARE_WINDOW_FULL,
+                  group
+                      + " has reached the limit of waiting records, so later keys wait too"
+                      + cause,
+                  "See the key: millrace group describe GROUP")
               .on(List.of(status.id()))
               .inGroup(status.group()));
     }

@@ -1,5 +1,6 @@
 package io.millrace.admin.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.ClusterReport;
@@ -8,6 +9,7 @@ import io.millrace.admin.api.RequestParser;
 import io.millrace.admin.text.Durations;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /// One partition of a share group, as reported by the partition's leader. The totals restart when a
 /// leader loads the state.
@@ -23,6 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 /// @param incompleteLetters the recent dead letters that lack the requested copy of their record
 /// @param windowFull whether the window prevents the delivery of further records
 /// @param failure why state or dead letters cannot be stored, [#BEYOND_LOG_END], or empty
+/// @param order null unless the group has `share.order=key`
 public record SharePartitionStatus(
     String group,
     String topic,
@@ -39,7 +42,8 @@ public record SharePartitionStatus(
     long incompleteLetters,
     boolean windowFull,
     DeliveryTotals totals,
-    String failure) {
+    String failure,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable KeyOrderStatus order) {
 
   /// Needs no right on the cluster: the response has only the groups and topics that the caller may
   /// describe.
@@ -63,7 +67,10 @@ public record SharePartitionStatus(
     return new TopicPartition(topic, partition);
   }
 
-  public SharePartitionStatus withFailure(String text) {
+  /// The status for one caller.
+  ///
+  /// @param text replaces the failure
+  public SharePartitionStatus redacted(String text, boolean mayReadKeys) {
     return new SharePartitionStatus(
         group,
         topic,
@@ -80,7 +87,8 @@ public record SharePartitionStatus(
         incompleteLetters,
         windowFull,
         totals,
-        text);
+        text,
+        order == null || mayReadKeys ? order : order.withoutKey());
   }
 
   /// The record that holds the window, in words.

@@ -110,7 +110,10 @@ final class ShareAssembly implements FeatureInstance {
                 .filter(it ->
                     context.seesTopic(it.topic())
                         && context.may(AclOperation.DESCRIBE, ResourceType.GROUP, it.group()))
-                .map(it -> it.withFailure(context.redact(it.failure())))
+                .map(it ->
+                    it.redacted(
+                        context.redact(it.failure()),
+                        context.may(AclOperation.READ, ResourceType.TOPIC, it.topic())))
                 .toList());
   }
 

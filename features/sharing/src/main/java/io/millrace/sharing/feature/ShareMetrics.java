@@ -1,5 +1,6 @@
 package io.millrace.sharing.feature;
 
+import io.millrace.admin.report.KeyOrderStatus;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.runtime.metrics.Labels;
 import io.millrace.runtime.metrics.MetricSink;
@@ -106,6 +107,16 @@ public final class ShareMetrics implements MetricSource {
         "pending_dead_letters",
         "Dead letters that are not stored yet.",
         SharePartitionStatus::pendingDeadLetters);
+    writeOrder(
+        out,
+        "waiting_records",
+        "Records that wait for an earlier one of their key.",
+        KeyOrderStatus::waiting);
+    writeOrder(
+        out,
+        "held_keys",
+        "Keys that wait for the deadline of a lost lock.",
+        KeyOrderStatus::heldKeys);
     write(out, "delivered_total", "Deliveries.", it -> it.totals().delivered());
     write(out, "redelivered_total", "Deliveries after the first.", it -> it.totals().redelivered());
     write(out, "accepted_total", "Accepted records.", it -> it.totals().accepted());
@@ -129,6 +140,17 @@ public final class ShareMetrics implements MetricSource {
     out.family("millrace_share_" + name, name.endsWith("_total") ? Kind.COUNTER : Kind.GAUGE, help);
     partitions.forEach(
         it -> out.sampleAt(labels(it.group(), it.topic(), it.partition()), value.applyAsLong(it)));
+  }
+
+  /// Only ordered groups have samples.
+  private void writeOrder(
+      MetricSink out, String name, String help, ToLongFunction<KeyOrderStatus> value) {
+    out.family("millrace_share_" + name, Kind.GAUGE, help);
+    for (SharePartitionStatus it : partitions) {
+      if (it.order() instanceof KeyOrderStatus order) {
+        out.sampleAt(labels(it.group(), it.topic(), it.partition()), value.applyAsLong(order));
+      }
+    }
   }
 
   private static Labels labels(String group, String topic, int partition) {

@@ -117,6 +117,11 @@ final class BatchCursor {
     return !BatchHeader.isControl(buffer, at) && recordCount() > 0;
   }
 
+  /// Whether compaction has removed all records from the batch.
+  boolean isEmpty() {
+    return !isLegacy() && recordCount() == 0;
+  }
+
   private boolean isLegacy() {
     return BatchHeader.magic(buffer, at) < RecordBatch.MAGIC_VALUE_V2;
   }

@@ -8,8 +8,12 @@ import io.millrace.runtime.budget.Charge;
 import io.millrace.sharing.ShareLimits;
 import io.millrace.sharing.window.DeliveryWindow;
 import io.millrace.sharing.window.FetchBudget;
+import io.millrace.sharing.window.KeyOrder;
+import io.millrace.sharing.window.RangeMap;
 import io.millrace.sharing.window.ShareSettings;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
@@ -37,6 +41,7 @@ final class RecordAcquirer {
   private final LongConsumer retryAfterMs;
   private final Prefetcher prefetcher;
   private final CompactionGaps gaps;
+  private final KeyReader keys;
   private final ReadRequest request = new ReadRequest();
   private final ReadResult result = new ReadResult();
 
@@ -59,6 +64,7 @@ final class RecordAcquirer {
     this.retryAfterMs = retryAfterMs;
     this.prefetcher = new Prefetcher(loop, () -> retryAfterMs.accept(0));
     this.gaps = new CompactionGaps(loop, () -> retryAfterMs.accept(0));
+    this.keys = new KeyReader(loop, partition, rangeCharge, retryAfterMs);
     request.currentLeaderEpoch = leaderEpoch;
     request.minOneBatch = true;
     request.cachedOnly = true;
@@ -94,6 +100,71 @@ final class RecordAcquirer {
       }
     }
     return Errors.NONE;
+  }
+
+  /// Starts to read the keys of further records, if the window's order needs them.
+  Errors readKeys(DeliveryWindow window) {
+    KeyOrder order = window.order();
+    if (order == null || !keys.isWanted(order)) {
+      return Errors.NONE;
+    }
+    window.onLogStart(partition.logStartOffset());
+    long offset = order.nextUnread();
+    if (offset >= end() || keys.room(order) == 0) {
+      return Errors.NONE;
+    }
+    try {
+      FileSlice slice = read(offset, READ_BYTES);
+      if (result.error() == Errors.OFFSET_OUT_OF_RANGE) {
+        retryAfterMs.accept(1);
+        return Errors.NONE;
+      }
+      if (slice != null && prefetcher.ensureResident(slice, READ_BYTES)) {
+        List<KeyReader.Batch> batches = dueBatches(slice, offset, window);
+        if (!batches.isEmpty()) {
+          keys.start(order, slice, batches, it -> it == window.order());
+        }
+      }
+      return result.error();
+    } catch (IOException _) {
+      partition.suspect(offset);
+      return Errors.KAFKA_STORAGE_ERROR;
+    } finally {
+      result.release();
+    }
+  }
+
+  /// Stops at a delayed batch, so every offset with a known key is due.
+  private List<KeyReader.Batch> dueBatches(FileSlice slice, long from, DeliveryWindow window)
+      throws IOException {
+    List<KeyReader.Batch> batches = new ArrayList<>();
+    long end = end();
+    BatchCursor batch = new BatchCursor(slice, loop.scratch());
+    while (batch.next(result.highWatermark())) {
+      if (batch.lastOffset() < from) {
+        continue;
+      }
+      boolean deliverable = batch.isDeliverable(result.aborted());
+      if (batch.lastOffset() >= end || (deliverable && isDelayed(batch, window))) {
+        return batches;
+      }
+      batches.add(
+          new KeyReader.Batch(
+              batch.position(),
+              batch.size(),
+              batch.firstOffset(),
+              batch.lastOffset(),
+              !deliverable && !batch.isEmpty()));
+    }
+    if (batches.isEmpty()) {
+      throw new IOException("no complete batch at offset " + from);
+    }
+    return batches;
+  }
+
+  /// Whether a limit keeps the order from reading the keys of further records.
+  boolean isAtLimit(KeyOrder order) {
+    return order.nextUnread() < end() && keys.room(order) == 0;
   }
 
   /// The bytes in the log from the next deliverable offset on, counted up to about `enough`.
@@ -140,7 +211,8 @@ final class RecordAcquirer {
       }
       if (!batch.isDeliverable(result.aborted())) {
         window.skip(offset, last);
-      } else if (!budget.fits(batch.size()) || isDelayed(batch, window)) {
+      } else if (!budget.fits(batch.size())
+          || (window.order() == null && isDelayed(batch, window))) {
         return STOP;
       } else if (!budget.isUsed() && !gaps.skip(slice, batch, offset, window)) {
         return STOP;
@@ -161,13 +233,21 @@ final class RecordAcquirer {
 
   private long nextOffset(DeliveryWindow window, long from) {
     long offset = window.nextOffset(from);
+    RangeMap ranges = window.ranges();
+    boolean addsRanges =
+        window.order() == null
+            ? offset == ranges.end()
+            : offset > ranges.start() && ranges.at(offset).deliveries() == 0;
     boolean overLimit =
-        offset == window.ranges().end()
-            && window.ranges().size() >= ShareLimits.GUARANTEED_RANGES
+        addsRanges
+            && ranges.size() >= ShareLimits.GUARANTEED_RANGES
             && !rangeCharge.admitsNew(ShareLimits.RANGE_BYTES);
-    // A failover may replace a mirror's unstable records, but not their acknowledgements.
-    long end = mirror ? partition.lastStableOffset() : partition.highWatermark();
-    return overLimit || offset >= end ? STOP : offset;
+    return overLimit || offset >= end() ? STOP : offset;
+  }
+
+  /// A failover may replace a mirror's unstable records, but not their acknowledgements.
+  private long end() {
+    return mirror ? partition.lastStableOffset() : partition.highWatermark();
   }
 
   /// A timestamp in the future must not block the queue, so a batch is also due when this leader

@@ -18,6 +18,7 @@ public record ShareLoop(
     Mailbox mailbox,
     ShareStateClient state,
     DeadLetterSender letters,
+    LockHandover handover,
     ByteBuffer scratch) {
   private static final int SCRATCH_BYTES = 8 << 10;
   private static final long TICK_NANOS = MILLISECONDS.toNanos(10);
@@ -30,10 +31,11 @@ public record ShareLoop(
         new ShareStateClient(
             context.nodeId(), loop, context.coordinator(), context.peers(), context.image()),
         new DeadLetterSender(context, loop),
+        new LockHandover(loop),
         ByteBuffer.allocateDirect(SCRATCH_BYTES));
   }
 
-  long nanos() {
+  public long nanos() {
     return context.world().clock().nanos();
   }
 

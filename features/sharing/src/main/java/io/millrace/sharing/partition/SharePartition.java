@@ -2,6 +2,7 @@ package io.millrace.sharing.partition;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.millrace.admin.report.KeyOrderStatus;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.waiting.ProgressWatcher;
@@ -13,6 +14,7 @@ import io.millrace.sharing.window.Acknowledgement;
 import io.millrace.sharing.window.DeliveryRange;
 import io.millrace.sharing.window.DeliveryWindow;
 import io.millrace.sharing.window.FetchBudget;
+import io.millrace.sharing.window.KeyOrder;
 import io.millrace.sharing.window.RangeMap;
 import io.millrace.sharing.window.ShareSettings;
 import java.util.LinkedHashSet;
@@ -115,7 +117,13 @@ public final class SharePartition {
       drained = true;
       return Errors.NONE;
     }
+    if (window.order() instanceof KeyOrder order) {
+      // A worker processes its records one by one, so it must leave keys to the others.
+      budget.beginPortion(Math.max(1, Math.ceilDiv(order.parallelism(), Math.max(1, sessions))));
+    }
     Errors error = acquirer.acquire(window, budget, into);
+    budget.endPortion();
+    error = error == Errors.NONE ? acquirer.readKeys(window) : error;
     recordChanges(window);
     if (into.ranges().isEmpty()) {
       drained = !budget.isUsed();
@@ -128,6 +136,10 @@ public final class SharePartition {
   /// The bytes that a fetch could acquire, counted up to about `enough`.
   public int availableBytes(int enough) {
     DeliveryWindow window = state.window();
+    if (window != null && window.order() != null) {
+      acquirer.readKeys(window);
+      recordChanges(window);
+    }
     return window == null ? 0 : acquirer.availableBytes(window, enough);
   }
 
@@ -146,18 +158,20 @@ public final class SharePartition {
     }
   }
 
-  public void releaseAll(String member) {
+  /// @param lost whether the member may still be processing its records
+  public void releaseAll(String member, boolean lost) {
     DeliveryWindow window = state.window();
     if (window != null) {
-      window.releaseAll(member, loop.nanos());
+      window.releaseAll(member, lost, loop.nanos());
       onChange();
     }
   }
 
-  /// Applies a shorter back-off or delay to the records that are already waiting.
+  /// Applies the order, and a shorter back-off or delay, to the records that are already waiting.
   public void onQueueSettingsChanged() {
     DeliveryWindow window = state.window();
     if (window != null) {
+      window.updateOrder();
       window.shortenBackoffs(loop.nanos());
       onChange();
     }
@@ -193,9 +207,15 @@ public final class SharePartition {
 
   private void recordChanges(DeliveryWindow window) {
     RangeMap ranges = window.ranges();
+    long orderBytes = 0;
+    if (window.order() instanceof KeyOrder order) {
+      order.skipUndeliverable();
+      wakeAt(order.nextDeadlineNanos());
+      orderBytes = order.heapBytes();
+    }
     state.flush();
     wakeAt(ranges.nextDeadlineNanos());
-    rangeCharge.set((long) ranges.size() * ShareLimits.RANGE_BYTES);
+    rangeCharge.set((long) ranges.size() * ShareLimits.RANGE_BYTES + orderBytes);
     long held = ranges.size() == 0 ? -1 : ranges.start();
     if (held != heldOffset) {
       heldOffset = held;
@@ -203,7 +223,8 @@ public final class SharePartition {
     }
   }
 
-  /// One timer serves all locks, back-offs and delays. It is only ever moved to an earlier time.
+  /// One timer serves all locks, back-offs, holds and delays. It is only ever moved to an earlier
+  /// time.
   private void wakeAt(long nanos) {
     if (nanos >= timerNanos || isClosed()) {
       return;
@@ -266,6 +287,10 @@ public final class SharePartition {
       timer.cancel();
     }
     rangeCharge.close();
+    if (state.window() instanceof DeliveryWindow window
+        && window.order() instanceof KeyOrder order) {
+      loop.handover().onClosed(key, order, loop.nanos());
+    }
     onClosed.run();
     state.failWaiters(reason == Errors.FENCED_STATE_EPOCH ? Errors.INVALID_RECORD_STATE : reason);
     List.copyOf(waiting).forEach(Runnable::run);
@@ -287,7 +312,20 @@ public final class SharePartition {
     return Optional.ofNullable(state.window())
         .map(window ->
             WindowStatus.of(
-                key.groupId(), partition, window, heldMs, archiver.incompleteLetters(), failure));
+                key.groupId(),
+                partition,
+                window,
+                heldMs,
+                archiver.incompleteLetters(),
+                failure,
+                orderStatus(window)));
+  }
+
+  /// A backlog fills the read-ahead too, which does no harm while all workers are busy.
+  private @Nullable KeyOrderStatus orderStatus(DeliveryWindow window) {
+    return window.order() instanceof KeyOrder order
+        ? order.status(acquirer.isAtLimit(order) && order.parallelism() < Math.max(1, sessions))
+        : null;
   }
 
   private boolean isLeader() {

@@ -7,7 +7,9 @@ import io.millrace.coordination.share.StateMessages;
 import io.millrace.runtime.Invariant;
 import io.millrace.sharing.window.DeliveryRange;
 import io.millrace.sharing.window.DeliveryWindow;
+import io.millrace.sharing.window.KeyOrder;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
@@ -29,6 +31,8 @@ final class StoredState {
   private static final long ACKNOWLEDGE_TIMEOUT_NANOS = SECONDS.toNanos(10);
   private static final long OFFSET_RETRY_MS = 50;
 
+  private static final BitSet NO_KEYS = new BitSet();
+
   private final ShareLoop loop;
   private final SharePartition owner;
   private @Nullable DeliveryWindow window;
@@ -36,6 +40,7 @@ final class StoredState {
   private long storedStart;
   private long storedFinished;
   private ShareHistory history = ShareHistory.UNKNOWN;
+  private BitSet storedHeldKeys = NO_KEYS;
   private long deletedBeforeLoad;
   private boolean lacksLogEpoch;
 
@@ -101,7 +106,15 @@ final class StoredState {
   }
 
   private boolean needsWrite() {
-    return window != null && (window.hasChanges() || storedStart < 0 || lacksLogEpoch);
+    return window != null
+        && (window.hasChanges()
+            || storedStart < 0
+            || lacksLogEpoch
+            || !heldKeys(window).equals(storedHeldKeys));
+  }
+
+  private static BitSet heldKeys(DeliveryWindow window) {
+    return window.order() instanceof KeyOrder order ? order.heldKeys() : NO_KEYS;
   }
 
   private void send() {
@@ -129,7 +142,8 @@ final class StoredState {
         history.withDeleted(
             deletedBeforeLoad + changed.totals().removed(),
             loop.context().world().clock().wallMs());
-    history.addTo(state);
+    storedHeldKeys = (BitSet) heldKeys(changed).clone();
+    history.withHeldKeys(storedHeldKeys).addTo(state);
     lacksLogEpoch = false;
     for (DeliveryRange range : changed.takeChanges()) {
       state
@@ -148,6 +162,7 @@ final class StoredState {
         _ -> {
           storedStart = start;
           storedFinished = finished;
+          changed.onStored();
           complete();
         });
   }
@@ -230,6 +245,7 @@ final class StoredState {
       return;
     }
     history = stored.withLogEpoch(divergence.logEpoch());
+    storedHeldKeys = stored.heldKeyBits();
     deletedBeforeLoad = stored.deleted();
     long end = ranges.isEmpty() ? storedStart : ranges.getLast().last() + 1;
     if (end <= divergence.offset()) {
@@ -254,6 +270,10 @@ final class StoredState {
     }
     if (startOffset >= 0) {
       window = new DeliveryWindow(owner::settings, startOffset, ranges, loop.nanos());
+      // Nothing is delivered before the first start offset is stored.
+      if (storedStart >= 0 && window.order() instanceof KeyOrder order) {
+        loop.handover().onLoaded(owner, order, storedHeldKeys, loop.nanos());
+      }
       complete();
       return;
     }

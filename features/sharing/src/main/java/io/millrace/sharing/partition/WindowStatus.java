@@ -1,11 +1,13 @@
 package io.millrace.sharing.partition;
 
+import io.millrace.admin.report.KeyOrderStatus;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.replication.partition.Partition;
 import io.millrace.sharing.window.DeliveryRange;
 import io.millrace.sharing.window.DeliveryWindow;
 import io.millrace.sharing.window.RangeMap;
 import org.apache.kafka.server.share.fetch.RecordState;
+import org.jspecify.annotations.Nullable;
 
 /// Describes a window for monitoring.
 final class WindowStatus {
@@ -17,22 +19,17 @@ final class WindowStatus {
       DeliveryWindow window,
       long startAgeMs,
       long incompleteLetters,
-      String failure) {
+      String failure,
+      @Nullable KeyOrderStatus order) {
     RangeMap ranges = window.ranges();
     DeliveryRange first = ranges.at(ranges.start());
-    String state =
-        switch (first.state()) {
-          case ACQUIRED -> "locked";
-          case ARCHIVING -> "dead-letter";
-          default -> first.deadlineNanos() == DeliveryRange.NO_DEADLINE ? "available" : "backoff";
-        };
     long end = partition.highWatermark();
     return new SharePartitionStatus(
         group,
         partition.id().topic(),
         partition.id().partition(),
         ranges.start(),
-        state,
+        first.stateName(),
         first.member(),
         first.deliveries(),
         startAgeMs,
@@ -41,10 +38,11 @@ final class WindowStatus {
         ranges.inBackoff(),
         ranges.count(RecordState.ARCHIVING),
         incompleteLetters,
-        window.room() <= 0 && end > ranges.end(),
+        order == null ? window.room() <= 0 && end > ranges.end() : order.limitReached(),
         window.totals(),
         failure.isEmpty() && ranges.end() > partition.logEndOffset()
             ? SharePartitionStatus.BEYOND_LOG_END
-            : failure);
+            : failure,
+        order);
   }
 }

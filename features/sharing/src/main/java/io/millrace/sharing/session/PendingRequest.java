@@ -55,8 +55,9 @@ final class PendingRequest {
     sources.values().forEach(source -> source.addWaiter(waiter));
     timeout =
         loop.scheduleTimeout(
-            fetch.maxWaitMs(),
+            isOrdered() ? session.pace.waitMs(fetch.maxWaitMs(), loop.nanos()) : fetch.maxWaitMs(),
             () -> {
+              session.pace.onTimeout(loop.nanos());
               tryFetch(true);
               endFetch();
             });
@@ -102,14 +103,20 @@ final class PendingRequest {
         && availableBytes(fetch.minBytes()) < fetch.minBytes()) {
       return false;
     }
+    int maxRecords = isOrdered() ? session.pace.maxRecords(fetch.maxRecords()) : fetch.maxRecords();
     FetchBudget budget =
-        new FetchBudget(session.member, fetch.maxRecords(), fetch.maxBytes(), fetch.strict());
+        new FetchBudget(session.member, maxRecords, fetch.maxBytes(), fetch.strict());
     sources.forEach((id, source) -> {
       if (!budget.isExhausted()) {
         acquire(id, source, budget);
       }
     });
+    session.pace.onAcquired(budget.taken());
     return lastAttempt || failed || budget.isUsed() || (sources.isEmpty() && !overLimit);
+  }
+
+  private boolean isOrdered() {
+    return session.group.settings().queue().ordered();
   }
 
   private long availableBytes(int enough) {

@@ -49,13 +49,13 @@ final class SessionTable {
     }
     session.endWait();
     if (!update(session, request)) {
-      close(session);
+      close(session, true);
       refuse(request);
       return;
     }
     new PendingRequest(loop, session, request).start();
     if (request.closesSession()) {
-      close(session);
+      close(session, false);
     }
   }
 
@@ -130,17 +130,18 @@ final class SessionTable {
   }
 
   void onDisconnect(String connection) {
-    List.copyOf(byConnection.getOrDefault(connection, List.of())).forEach(this::close);
+    List.copyOf(byConnection.getOrDefault(connection, List.of())).forEach(it -> close(it, true));
   }
 
-  private void close(ShareSession session) {
+  /// @param lost false if the member has asked for it, and so has stopped processing its records
+  private void close(ShareSession session, boolean lost) {
     session.endWait();
     unbind(session);
     session.partitions().forEach(session::remove);
     session.group.sessions.remove(session.member);
     limits.sessions().decrementAndGet();
     session.charge.close();
-    session.group.partitions().forEach(partition -> partition.releaseAll(session.member));
+    session.group.partitions().forEach(partition -> partition.releaseAll(session.member, lost));
     session.group.removeIfEmpty();
   }
 

@@ -27,6 +27,7 @@ final class ShareSession {
       new LinkedHashMap<>();
 
   final Charge charge;
+  final OrderedPace pace = new OrderedPace();
 
   ShareSession(LocalGroup group, String member, KafkaPrincipal principal, Charge charge) {
     this.group = group;

@@ -36,6 +36,14 @@ public record DeliveryRange(
     return state == RecordState.ACKNOWLEDGED || state == RecordState.ARCHIVED;
   }
 
+  /// Of an unfinished range, for monitoring.
+  public String stateName() {
+    if (state == RecordState.AVAILABLE) {
+      return isDeliverable() ? "available" : "backoff";
+    }
+    return state == RecordState.ACQUIRED ? "locked" : "dead-letter";
+  }
+
   boolean isDeliverable() {
     return state == RecordState.AVAILABLE && deadlineNanos == NO_DEADLINE;
   }

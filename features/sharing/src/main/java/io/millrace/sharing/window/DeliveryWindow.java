@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.share.fetch.RecordState;
+import org.jspecify.annotations.Nullable;
 
 /// The delivery rules of a share-partition (KIP-932).
 ///
@@ -21,7 +22,7 @@ import org.apache.kafka.server.share.fetch.RecordState;
 /// ```
 ///
 /// Transitions apply at once and are never rolled back. All except locks are queued for
-/// [#takeChanges].
+/// [#takeChanges]. With `share.order=key`, a [KeyOrder] follows them and selects the offsets.
 public final class DeliveryWindow {
   /// A snapshot takes 20 bytes per range, and must fit into one batch of the state topic.
   public static final int MAX_RANGES = 40_000;
@@ -29,6 +30,8 @@ public final class DeliveryWindow {
   private final Supplier<ShareSettings> settings;
   private final RangeMap ranges;
   private final List<DeliveryRange> changes = new ArrayList<>();
+  private @Nullable KeyOrder order;
+  private boolean writing;
   private long delivered;
   private long redelivered;
   private long accepted;
@@ -65,14 +68,32 @@ public final class DeliveryWindow {
         }
       }
     }
+    order = settings.get().queue().ordered() ? new KeyOrder(this, false) : null;
   }
 
   public RangeMap ranges() {
     return ranges;
   }
 
+  /// Null unless the group has `share.order=key`.
+  public @Nullable KeyOrder order() {
+    return order;
+  }
+
+  /// Follows a change of `share.order`.
+  public void updateOrder() {
+    if (!settings.get().queue().ordered()) {
+      order = null;
+    } else if (order == null) {
+      order = new KeyOrder(this, true);
+    }
+  }
+
   /// The first offset from `from` on that may be acquired if the log has it, or -1.
   public long nextOffset(long from) {
+    if (order != null) {
+      return freeLocks() > 0 ? order.nextReady(from) : -1;
+    }
     long next = freeLocks() > 0 ? ranges.nextDeliverable(from) : -1;
     return next < 0 && from <= ranges.end() && room() > 0 ? ranges.end() : next;
   }
@@ -82,7 +103,7 @@ public final class DeliveryWindow {
   public long room() {
     ShareSettings group = settings.get();
     long span = ranges.end() - ranges.start();
-    long maxSpan = group.queue().retryBackoffMs() > 0 ? Integer.MAX_VALUE : group.maxLocks();
+    long maxSpan = group.queue().hasBackoff() ? Integer.MAX_VALUE : group.maxLocks();
     // Acknowledgements may turn each unfinished offset into a range of its own.
     long freeRanges = MAX_RANGES - ranges.size() - (span - ranges.finished());
     return Math.min(Math.min(maxSpan - span, freeLocks()), freeRanges);
@@ -102,9 +123,12 @@ public final class DeliveryWindow {
         next >= 0 && next <= last && !budget.isExhausted();
         next = nextOffset(next)) {
       DeliveryRange range = ranges.at(next);
-      long offered =
-          Math.min(
-              Math.min(last, range.last()) - next + 1, next == ranges.end() ? room() : freeLocks());
+      long offered = Math.min(Math.min(last, range.last()) - next + 1, freeLocks());
+      if (order != null) {
+        offered = order.readyRun(next, Math.min(offered, budget.portion()));
+      } else if (next == ranges.end()) {
+        offered = Math.min(offered, room());
+      }
       // A record that crashes its consumer must not use up the deliveries of its neighbours.
       boolean isolated = limit > 2 && range.deliveries() >= Math.ceilDiv(limit, 2);
       if (isolated && budget.isUsed()) {
@@ -118,7 +142,7 @@ public final class DeliveryWindow {
           range
               .withOffsets(next, next + budget.takeRecords(offered) - 1)
               .toAcquired(budget.member(), lockDeadline(nowNanos));
-      ranges.put(locked);
+      put(locked);
       locked.appendTo(acquired);
       delivered += locked.size();
       redelivered += range.deliveries() > 0 ? locked.size() : 0;
@@ -132,6 +156,14 @@ public final class DeliveryWindow {
   /// Archives the available offsets in `[first, last]`, which have no record to deliver. Returns
   /// their number.
   public long skip(long first, long last) {
+    long skipped = archiveAvailable(first, last);
+    if (order != null && skipped > 0) {
+      order.onRemoval();
+    }
+    return skipped;
+  }
+
+  long archiveAvailable(long first, long last) {
     long skipped = 0;
     for (DeliveryRange range : ranges.within(first, last)) {
       if (range.state() == RecordState.AVAILABLE) {
@@ -195,7 +227,7 @@ public final class DeliveryWindow {
         discard(range, true);
       }
       case Acknowledgement.RELEASE -> release(range, nowNanos);
-      case Acknowledgement.RENEW -> ranges.put(range.withDeadline(lockDeadline(nowNanos)));
+      case Acknowledgement.RENEW -> put(range.withDeadline(lockDeadline(nowNanos)));
       case Acknowledgement.GAP -> change(range.to(RecordState.ARCHIVED));
       default -> throw new IllegalArgumentException("acknowledge type " + type);
     }
@@ -203,22 +235,32 @@ public final class DeliveryWindow {
 
   /// Releases the locks of a closed session. The deliveries count, or a record that crashes its
   /// consumer would never reach the limit.
-  public void releaseAll(String member, long nowNanos) {
+  ///
+  /// @param lost whether the member may still be processing its records
+  public void releaseAll(String member, boolean lost, long nowNanos) {
     ranges.byDeadline().stream()
         .filter(range -> range.isLockedBy(member))
         .toList()
-        .forEach(range -> release(range, nowNanos));
+        .forEach(range -> {
+          if (lost && order != null) {
+            order.onLockLost(range);
+          }
+          release(range, nowNanos);
+        });
   }
 
-  /// Ends the locks and back-offs that are due.
+  /// Ends the locks, back-offs and holds that are due.
   public void expire(long nowNanos) {
+    if (order != null) {
+      order.expire(nowNanos);
+    }
     while (ranges.nextDeadlineNanos() <= nowNanos) {
       DeliveryRange range = ranges.byDeadline().first();
       if (range.state() == RecordState.ACQUIRED) {
         lockExpired += range.size();
         release(range, nowNanos);
       } else {
-        ranges.put(range.to(RecordState.AVAILABLE));
+        put(range.to(RecordState.AVAILABLE));
       }
     }
   }
@@ -229,7 +271,7 @@ public final class DeliveryWindow {
       long deadline =
           nowNanos + MILLISECONDS.toNanos(settings.get().queue().backoffMs(range.deliveries()));
       if (range.state() == RecordState.AVAILABLE && deadline < range.deadlineNanos()) {
-        ranges.put(range.withDeadline(deadline));
+        put(range.withDeadline(deadline));
       }
     }
   }
@@ -271,8 +313,31 @@ public final class DeliveryWindow {
   }
 
   private void change(DeliveryRange range) {
-    ranges.put(range);
+    put(range);
     range.appendTo(changes);
+  }
+
+  /// The offsets that an order has passed enter the window as undelivered.
+  private void put(DeliveryRange range) {
+    if (order != null && range.first() > ranges.end()) {
+      ranges.put(DeliveryRange.undelivered(ranges.end(), range.first() - 1));
+    }
+    ranges.put(range);
+    if (order != null) {
+      order.onTransition(range);
+    }
+  }
+
+  /// The result of the last [#takeChanges] is committed.
+  public void onStored() {
+    writing = false;
+    if (order != null) {
+      order.onStored();
+    }
+  }
+
+  boolean isStored() {
+    return !writing && changes.isEmpty();
   }
 
   public boolean hasChanges() {
@@ -282,6 +347,10 @@ public final class DeliveryWindow {
   /// The transitions since the last call, without those below the start offset. Where they overlap,
   /// the coordinator keeps the higher delivery count, then the later state.
   public List<DeliveryRange> takeChanges() {
+    writing = true;
+    if (order != null) {
+      order.onWrite();
+    }
     changes.removeIf(range -> range.last() < ranges.start());
     List<DeliveryRange> taken =
         changes.stream().map(it -> it.isFinished() ? ranges.at(it.last()) : it).distinct().toList();

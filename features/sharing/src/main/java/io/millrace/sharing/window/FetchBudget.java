@@ -6,7 +6,8 @@ public final class FetchBudget {
   private final boolean strict;
   private long records;
   private long bytes;
-  private boolean used;
+  private long portion = Long.MAX_VALUE;
+  private long taken;
 
   /// @param strict whether the record limit also applies within a batch (KIP-1206)
   public FetchBudget(String member, int maxRecords, int maxBytes, boolean strict) {
@@ -18,20 +19,38 @@ public final class FetchBudget {
 
   /// Whether any record has been acquired.
   public boolean isUsed() {
-    return used;
+    return taken > 0;
+  }
+
+  /// The number of acquired records.
+  public long taken() {
+    return taken;
+  }
+
+  /// Until [#endPortion], at most so many records are taken, and the record limit is strict.
+  public void beginPortion(long maxRecords) {
+    portion = Math.min(maxRecords, records);
+  }
+
+  public void endPortion() {
+    portion = Long.MAX_VALUE;
   }
 
   public boolean isExhausted() {
-    return records <= 0 || bytes <= 0;
+    return records <= 0 || portion <= 0 || bytes <= 0;
   }
 
   /// The first batch always fits, so that a large one cannot block the partition.
   public boolean fits(int batchBytes) {
-    return !used || batchBytes <= bytes;
+    return !isUsed() || batchBytes <= bytes;
   }
 
   public void takeBytes(int batchBytes) {
     bytes -= batchBytes;
+  }
+
+  long portion() {
+    return portion;
   }
 
   String member() {
@@ -40,10 +59,11 @@ public final class FetchBudget {
 
   /// Returns how many of the offered records were taken.
   long takeRecords(long offered) {
-    long taken = strict ? Math.min(offered, records) : offered;
-    records -= taken;
-    used = true;
-    return taken;
+    long count = Math.min(portion, strict ? Math.min(offered, records) : offered);
+    records -= count;
+    portion -= count;
+    taken += count;
+    return count;
   }
 
   void exhaust() {

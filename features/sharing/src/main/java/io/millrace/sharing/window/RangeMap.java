@@ -68,6 +68,10 @@ public final class RangeMap {
     return entry == null ? DeliveryRange.undelivered(end, Long.MAX_VALUE - 1) : entry.getValue();
   }
 
+  boolean isFinished(long offset) {
+    return offset < start || (offset < end && at(offset).isFinished());
+  }
+
   public Collection<DeliveryRange> archiving() {
     return Collections.unmodifiableCollection(archiving.values());
   }

@@ -34,7 +34,7 @@ class DeliveryWindowTest {
         "earliest",
         "dlq.jobs",
         false,
-        new QueueSettings(backoffMs, 3_000, 0, false));
+        new QueueSettings(backoffMs, 3_000, List.of(), 0, false, false));
   }
 
   /// Acquires from a batch that ends at `last`; each range as `first-last#deliveries`.

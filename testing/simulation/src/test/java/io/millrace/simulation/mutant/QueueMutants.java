@@ -85,7 +85,7 @@ final class QueueMutants {
         scene(
             "overflows its window",
             "releasesDoNotWidenTheWindow",
-            in(WINDOW, "room").takes("retryBackoffMs", 1)),
+            in(WINDOW, "room").takes("hasBackoff", true)),
         scene(
             "misses a reset",
             "aResetReachesALeaderWithAnOpenSession",

@@ -41,6 +41,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 
 /// One node with a share group at offset 0 of one partition. Each call runs the simulation until
 /// its response has arrived.
@@ -107,6 +109,10 @@ final class QueueStage {
     stage.world.runFor(seconds * SteadyCluster.SECOND);
   }
 
+  long nanos() {
+    return machine().clock().nanos();
+  }
+
   void restart() {
     stage.cluster.nodes().getFirst().kill();
     stage.cluster.startAll();
@@ -144,10 +150,20 @@ final class QueueStage {
 
   /// Writes one compressed batch, whose timestamps are `aheadMs` in the future.
   QueueStage produce(List<String> values, long aheadMs) {
-    var batch =
-        MemoryRecords.withRecords(
-            Compression.gzip().build(),
-            ShareRequests.records(values, machine().clock().wallMs() + aheadMs));
+    return produce(ShareRequests.records(values, machine().clock().wallMs() + aheadMs));
+  }
+
+  /// Writes one batch with a record for each key.
+  QueueStage produceKeys(List<String> keys) {
+    long nowMs = machine().clock().wallMs();
+    return produce(
+        keys.stream()
+            .map(it -> new SimpleRecord(nowMs, Utils.utf8(it), new byte[0]))
+            .toArray(SimpleRecord[]::new));
+  }
+
+  private QueueStage produce(SimpleRecord[] records) {
+    var batch = MemoryRecords.withRecords(Compression.gzip().build(), records);
     call(
         Requests.produce(admin, new TopicPartition(JOBS, 0), batch)
             .setAcks((short) -1)

@@ -6,25 +6,32 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
+import org.apache.kafka.coordinator.group.api.assignor.ShareGroupPartitionAssignor;
 import org.apache.kafka.coordinator.group.classic.ClassicGroup;
 import org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup;
 import org.apache.kafka.coordinator.group.streams.StreamsGroup;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
+import org.apache.kafka.server.share.persister.InitializeShareGroupStateParameters;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -48,12 +55,23 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
     }
   }
 
+  /// An assignor that also sees the heartbeats in which it runs.
+  public interface ShareAssignor extends ShareGroupPartitionAssignor {
+    /// @param group as it is before the heartbeat
+    <T> CoordinatorResult<T, CoordinatorRecord> onHeartbeat(
+        String id,
+        @Nullable Group group,
+        Supplier<CoordinatorResult<T, CoordinatorRecord>> heartbeat);
+  }
+
+  private final GroupMetadataManager groupManager;
   private final OffsetMetadataManager offsets;
   private final Map<String, Group> groups;
   private final Map<String, Map<String, Map<Integer, OffsetAndMetadata>>> offsetsByGroup;
   private final Map<Long, Object> pendingByProducer;
   private final ProvisionalOffsets provisional;
   private OffsetFilter filter = (_, _) -> {};
+  private @Nullable ShareAssignor shareAssignor;
 
   /// Takes the place of a shard from Kafka's builder.
   protected GroupShardBridge(GroupCoordinatorShard built, LogContext logContext) {
@@ -68,6 +86,7 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
         field(built, "config"),
         field(built, "coordinatorMetrics"),
         field(built, "metricsShard"));
+    this.groupManager = groupManager;
     offsets = offsetManager;
     groups = field(groupManager, "groups");
     offsetsByGroup = field(field(offsetManager, "offsets"), "offsetsByGroup");
@@ -86,6 +105,32 @@ public abstract class GroupShardBridge extends GroupCoordinatorShard {
 
   public final void setOffsetFilter(OffsetFilter filter) {
     this.filter = filter;
+  }
+
+  /// @param wrapper gets the configured assignor
+  public final void wrapShareAssignor(
+      Function<ShareGroupPartitionAssignor, ShareAssignor> wrapper) {
+    try {
+      Field field = GroupMetadataManager.class.getDeclaredField("shareGroupAssignor");
+      field.setAccessible(true);
+      shareAssignor = wrapper.apply((ShareGroupPartitionAssignor) field.get(groupManager));
+      field.set(groupManager, shareAssignor);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("Unsupported version of kafka-group-coordinator", e);
+    }
+  }
+
+  @Override
+  public CoordinatorResult<
+          Map.Entry<ShareGroupHeartbeatResponseData, Optional<InitializeShareGroupStateParameters>>,
+          CoordinatorRecord>
+      shareGroupHeartbeat(
+          AuthorizableRequestContext context, ShareGroupHeartbeatRequestData request) {
+    String id = request.groupId();
+    return shareAssignor == null
+        ? super.shareGroupHeartbeat(context, request)
+        : shareAssignor.onHeartbeat(
+            id, groups.get(id), () -> super.shareGroupHeartbeat(context, request));
   }
 
   public final ProvisionalOffsets provisionalOffsets() {
