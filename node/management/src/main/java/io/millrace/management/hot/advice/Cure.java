@@ -1,6 +1,6 @@
 package io.millrace.management.hot.advice;
 
-/// Something that makes a topic's partitions more even.
+/// Something that makes a topic's partitions more even, or a hot one easier to consume.
 ///
 /// @param what to do
 /// @param fullest the part of all bytes that the fullest partition gets then, from 0 to 1

@@ -36,6 +36,9 @@ public record HotReport(TopicTraffic traffic, boolean compacted) {
   /// A longer plan is worth it where it takes more than that from the fullest partition.
   private static final double NEARLY = 0.02;
 
+  /// With a larger key, an ordered queue cannot keep three workers busy in its partition.
+  private static final double MAX_QUEUE_KEY_SHARE = 1.0 / 3;
+
   private static final List<String> NUMBERS = List.of("", "one", "two", "three");
   private static final int LONGEST_NAME = 40;
   private static final String STALE_VALUES =
@@ -240,19 +243,35 @@ public record HotReport(TopicTraffic traffic, boolean compacted) {
               compacted ? STALE_VALUES : "order within these keys is lost",
               ""));
     }
-    if (compacted) {
-      return cures;
-    }
     int doubled = 2 * traffic.partitions();
-    cures.add(
-        new Cure(
-            doubled + " partitions",
-            loads.afterDoubling().fullest(),
-            "order within a key breaks once",
-            new ShellCommand("topic alter", traffic.topic())
-                .option("--partitions", doubled)
-                .toString()));
+    if (!compacted) {
+      cures.add(
+          new Cure(
+              doubled + " partitions",
+              loads.afterDoubling().fullest(),
+              "order within a key breaks once",
+              new ShellCommand("topic alter", traffic.topic())
+                  .option("--partitions", doubled)
+                  .toString()));
+    }
+    if (hasManyKeys(hot.getFirst())) {
+      cures.add(guilty.isEmpty() ? 0 : cures.size(), orderedQueue(loads));
+    }
     return cures;
+  }
+
+  /// One key gets one worker at a time, so an ordered queue needs keys that can run in parallel.
+  private static boolean hasManyKeys(PartitionTraffic partition) {
+    return partition.sampled() > 0
+        && partition.keys().stream().allMatch(key -> partition.share(key) <= MAX_QUEUE_KEY_SHARE);
+  }
+
+  private static Cure orderedQueue(Loads loads) {
+    return new Cure(
+        "give the partition to all workers of an ordered queue",
+        loads.fullest(),
+        "each key keeps its order; it relieves consumers, not the broker, and needs a share group",
+        new ShellCommand("config set group", "GROUP", "share.order=key").toString());
   }
 
   /// The fewest keys that come near the best plan.

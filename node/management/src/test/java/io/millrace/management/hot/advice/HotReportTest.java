@@ -47,6 +47,7 @@ class HotReportTest {
   void aCompactedTopicIsNotOfferedMorePartitions() {
     assertThat(new HotReport(new TopicTraffic("flights", 6, FLIGHTS), true).cures())
         .extracting(Cure::toString)
+        .filteredOn(it -> !it.contains("share.order"))
         .isNotEmpty()
         .allMatch(it -> it.contains("compaction") && !it.contains("--partitions"));
   }
@@ -73,10 +74,29 @@ class HotReportTest {
     assertThat(cures)
         .extracting(Cure::what)
         .containsExactly(
-            "pin the 3 busiest keys", "salt DFW and ORD over 2 partitions", "12 partitions");
+            "pin the 3 busiest keys",
+            "salt DFW and ORD over 2 partitions",
+            "12 partitions",
+            "give the partition to all workers of an ordered queue");
     assertThat(cures.getFirst().fullest()).isBetween(0.18, 0.19);
     assertThat(cures.get(1).fullest()).as("partition 3 is the fullest then").isEqualTo(0.229);
-    assertThat(cures.getLast().fullest()).isBetween(0.14, 0.18);
+    assertThat(cures.get(2).fullest()).isBetween(0.14, 0.18);
+    assertThat(cures.getLast().fullest()).isEqualTo(0.277);
+  }
+
+  @Test
+  void anOrderedQueueIsRecommendedForManyKeysAndNotForOne() {
+    assertThat(commands(Map.of("a", 9, "b", 8, "c", 8, "d", 7, "e", 7)))
+        .startsWith("millrace config set group GROUP share.order=key");
+    assertThat(commands(Map.of("a", 600, "b", 8))).noneMatch(it -> it.contains("share.order"));
+    assertThat(commands(Map.of())).as("unknown keys").noneMatch(it -> it.contains("share.order"));
+  }
+
+  private static List<String> commands(Map<String, Integer> keys) {
+    var all =
+        List.of(partition(0, 800, keys), partition(1, 100, Map.of()), partition(2, 100, Map.of()));
+    return new HotReport(new TopicTraffic("t", 3, all))
+        .cures().stream().map(Cure::command).toList();
   }
 
   @Test
