@@ -10,6 +10,7 @@ import io.millrace.cli.group.GroupDescribe;
 import io.millrace.cli.group.GroupLag;
 import io.millrace.cli.group.GroupList;
 import io.millrace.cli.group.GroupResetOffsets;
+import io.millrace.cli.group.GroupRetry;
 import io.millrace.cli.topic.TopicAlter;
 import io.millrace.cli.topic.TopicCreate;
 import io.millrace.cli.topic.TopicDelete;
@@ -45,6 +46,7 @@ public final class ClientCommands {
         .addSubcommand(new GroupDescribe(console))
         .addSubcommand(new GroupLag(console))
         .addSubcommand(new GroupResetOffsets(console))
+        .addSubcommand(new GroupRetry(console))
         .addSubcommand(new GroupDeleteOffsets(console))
         .addSubcommand(new GroupDelete(console));
   }

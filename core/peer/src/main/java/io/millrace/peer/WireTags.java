@@ -50,6 +50,7 @@ public final class WireTags {
   public static final int SHARE_HISTORY = 10_000;
   public static final int SHARE_TRUNCATION = 10_001;
   public static final int SHARE_STATE_END = 10_002;
+  public static final int SHARE_FAILED_RECORDS = 10_003;
 
   /// Records in `__consumer_offsets`.
   public static final int COPIED_OFFSET = 10_001;

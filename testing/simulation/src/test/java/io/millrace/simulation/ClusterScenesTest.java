@@ -14,6 +14,7 @@ import io.millrace.simulation.scene.CrashedReplicaScenes;
 import io.millrace.simulation.scene.DelayedUndoScenes;
 import io.millrace.simulation.scene.DroppedPacketScenes;
 import io.millrace.simulation.scene.ErasureScenes;
+import io.millrace.simulation.scene.FailedRecordScenes;
 import io.millrace.simulation.scene.FencingScenes;
 import io.millrace.simulation.scene.ForwardingScenes;
 import io.millrace.simulation.scene.GrowthScenes;
@@ -109,6 +110,11 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> orderedQueues() {
     return SharedLoader.scenes(OrderScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> failedRecords() {
+    return SharedLoader.scenes(FailedRecordScenes.class);
   }
 
   @TestFactory

@@ -57,6 +57,8 @@ public class ManagementTest {
           "prefix=orders.&max_partitions=100",
           "rebalances",
           "group=billing",
+          "share-retry",
+          "group=billing",
           "topic-traffic",
           "topic=orders",
           "replication-factor",

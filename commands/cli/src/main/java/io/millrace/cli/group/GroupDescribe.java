@@ -12,9 +12,11 @@ import io.millrace.admin.group.GroupRebalances.Rebalance;
 import io.millrace.admin.group.GroupSnapshot;
 import io.millrace.admin.group.PartitionLag;
 import io.millrace.admin.health.Observations;
+import io.millrace.admin.report.KeyOrderStatus;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.report.ShareRetention;
 import io.millrace.admin.text.Counts;
+import io.millrace.admin.text.ShellCommand;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.cli.client.AdminCommand;
 import io.millrace.toolkit.Console;
@@ -57,7 +59,7 @@ public final class GroupDescribe extends AdminCommand {
               group,
               group.progress(LogRange.read(admin, GroupSnapshot.partitions(List.of(group)))),
               shareReport(admin, group, SharePartitionStatus.OPERATION, "locks"),
-              shareReport(admin, group, ShareRetention.OPERATION, "expiring records"),
+              shareReport(admin, group, ShareRetention.OPERATION, "failed and expiring records"),
               rebalances(admin, name));
         });
   }
@@ -191,6 +193,28 @@ public final class GroupDescribe extends AdminCommand {
   }
 
   private void print(ShareRetention retention) {
+    if (retention.failed() > 0) {
+      console.line(
+          "    warning: %s (offsets %s); to deliver again: %s"
+              .formatted(
+                  Counts.of(retention.failed(), "failed record"),
+                  retention.describeFailedOffsets(),
+                  TerminalText.oneLine(
+                      new ShellCommand("group retry", retention.group())
+                          .flag("--execute")
+                          .toString())));
+    }
+    if (retention.failedExpiring() > 0) {
+      console.line(
+          "    warning: retention will soon delete "
+              + Counts.of(retention.failedExpiring(), "failed record"));
+    }
+    if (retention.failedLost() > 0) {
+      console.line(
+          "    warning: "
+              + Counts.of(retention.failedLost(), "failed record")
+              + " deleted by retention or a trim, or beyond the limit");
+    }
     if (retention.deleted() > 0) {
       console.line(
           "    warning: "
@@ -201,6 +225,17 @@ public final class GroupDescribe extends AdminCommand {
       console.line(
           "    warning: retention will soon delete "
               + Counts.of(retention.expiring(), "unfinished record"));
+    }
+  }
+
+  private void print(KeyOrderStatus order) {
+    console.line(
+        "    waiting for their key %s  held keys %s".formatted(order.waiting(), order.heldKeys()));
+    if (order.blocker() instanceof KeyOrderStatus.Blocker blocker) {
+      console.line("    " + TerminalText.oneLine(blocker.describe()));
+    }
+    if (order.limitReached()) {
+      console.line("    warning: the limit of waiting records is reached, so later keys wait too");
     }
   }
 
@@ -217,6 +252,9 @@ public final class GroupDescribe extends AdminCommand {
           "    "
               + (window.windowFull() ? "window full: " : "")
               + TerminalText.oneLine(window.describeStart()));
+    }
+    if (window.order() instanceof KeyOrderStatus order) {
+      print(order);
     }
     if (!window.failure().isEmpty()) {
       console.line("    " + TerminalText.oneLine(window.failure()));

@@ -1,15 +1,20 @@
 package io.millrace.coordination.share;
 
+import io.millrace.coordination.share.SharePosition.Range;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.WriteShareGroupStateResponse;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
@@ -22,28 +27,27 @@ import org.apache.kafka.coordinator.share.generated.ShareSnapshotKey;
 import org.apache.kafka.coordinator.share.generated.ShareUpdateKey;
 import org.apache.kafka.coordinator.share.metrics.ShareCoordinatorMetrics;
 import org.apache.kafka.server.share.SharePartitionKey;
-import org.apache.kafka.server.share.persister.PersisterStateBatch;
 import org.apache.kafka.timeline.SnapshotRegistry;
 import org.apache.kafka.timeline.TimelineHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Kafka's shard, extended to keep a [ShareHistory] in each record and to truncate state.
+/// Kafka's shard, extended to keep a [ShareHistory] and [FailedRecords], and to rewrite state.
 final class HistoryShard extends ShareShardBridge {
-  // Kafka's ids of the final delivery states.
-  private static final byte ACKNOWLEDGED = 2;
-  private static final byte ARCHIVED = 4;
-
   /// Has an entry for every share-partition.
   private final TimelineHashMap<SharePartitionKey, ShareHistory> histories;
+
+  private final FailedRecordTable failed;
 
   private HistoryShard(Builder from, TopicPartition partition, SnapshotRegistry snapshots) {
     super(from.config, from.metrics, partition, snapshots, from.time);
     histories = new TimelineHashMap<>(snapshots, 0);
+    failed = new FailedRecordTable(snapshots);
   }
 
   @Override
   public void replay(long offset, long producerId, short producerEpoch, CoordinatorRecord record) {
     super.replay(offset, producerId, producerEpoch, record);
+    failed.replay(keyOf(record), record);
     if (record.value() == null) {
       histories.remove(keyOf(record));
     } else {
@@ -61,41 +65,69 @@ final class HistoryShard extends ShareShardBridge {
     var write = request.topics().getFirst().partitions().getFirst();
     CoordinatorRecord record = result.records().getFirst();
     SharePartitionKey key = keyOf(record);
+    FailedRecords sent = FailedRecords.of(write);
+    if (sent != null && sent.generation() != failed.get(key).generation()) {
+      return new CoordinatorResult<>(
+          List.of(),
+          WriteShareGroupStateResponse.toGlobalErrorResponse(request, Errors.FENCED_STATE_EPOCH));
+    }
+    List<Range> added = sent == null ? List.of() : sent.ranges();
+    FailedRecords nextFailed = failed.with(key, added);
     ShareHistory stored = history(key);
     ShareHistory next = ShareHistory.of(write).withDeleted(stored.deleted(), stored.deletedAtMs());
     long truncation = ShareHistory.truncationOf(write);
     // A repeated truncation must not erase the progress that followed the first.
     if (truncation >= 0 && stored.logEpoch() >= 0 && stored.logEpoch() < next.logEpoch()) {
-      record = truncated(key, truncation);
+      record = snapshot(key, StateRewrites.truncated(state(key), truncation));
+      nextFailed = nextFailed.within(0, truncation);
     }
     next.addTo(record.value().message());
+    FailedRecordTable.addTo(record, nextFailed, added);
     return new CoordinatorResult<>(List.of(record), result.response());
   }
 
-  private CoordinatorRecord truncated(SharePartitionKey key, long end) {
-    ShareGroupOffset state = state(key);
-    List<PersisterStateBatch> kept =
-        state.stateBatches().stream()
-            .filter(it -> it.firstOffset() < end)
-            .map(it ->
-                new PersisterStateBatch(
-                    it.firstOffset(),
-                    Math.min(it.lastOffset(), end - 1),
-                    it.deliveryState(),
-                    it.deliveryCount()))
-            .toList();
-    long finished = finished(kept).stream().mapToLong(it -> it.end() - it.start()).sum();
+  /// See [ShareCoordinatorHost#retry].
+  CoordinatorResult<Errors, CoordinatorRecord> retry(
+      SharePartitionKey key, Range offsets, int maxBatches) {
+    if (!histories.containsKey(key) || state(key).startOffset() < 0) {
+      return new CoordinatorResult<>(List.of(), Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+    FailedRecords stored = failed.get(key);
+    FailedRecords wanted = stored.within(offsets.start(), offsets.end());
+    List<Range> taken = wanted.fitting(maxBatches - StateRewrites.maxBatches(state(key))).ranges();
+    long end =
+        taken.equals(wanted.ranges())
+            ? offsets.end()
+            : (taken.isEmpty() ? offsets.start() : taken.getLast().end());
+    CoordinatorRecord record = snapshot(key, StateRewrites.reopened(state(key), taken));
+    history(key).addTo(record.value().message());
+    FailedRecords next =
+        new FailedRecords(
+            stored.generation() + (taken.isEmpty() ? 0 : 1),
+            0,
+            stored.within(end, Long.MAX_VALUE).ranges());
+    FailedRecordTable.addTo(record, next, List.of());
+    return new CoordinatorResult<>(List.of(record), Errors.NONE);
+  }
+
+  private static CoordinatorRecord snapshot(SharePartitionKey key, ShareGroupOffset state) {
     return ShareCoordinatorRecordHelpers.newShareSnapshotRecord(
-        key.groupId(),
-        key.topicId(),
-        key.partition(),
-        state
-            .builderSupplier()
-            .setSnapshotEpoch(state.snapshotEpoch() + 1)
-            .setStartOffset(Math.min(state.startOffset(), end))
-            .setStateBatches(kept)
-            .setDeliveryCompleteCount(Math.clamp(finished, 0, Integer.MAX_VALUE))
-            .build());
+        key.groupId(), key.topicId(), key.partition(), state);
+  }
+
+  /// A reset keeps the failed records that it does not deliver again.
+  @Override
+  public CoordinatorResult<InitializeShareGroupStateResponseData, CoordinatorRecord>
+      initializeState(InitializeShareGroupStateRequestData request) {
+    var result = super.initializeState(request);
+    for (CoordinatorRecord record : result.records()) {
+      long start = request.topics().getFirst().partitions().getFirst().startOffset();
+      FailedRecordTable.addTo(
+          record,
+          failed.get(keyOf(record)).within(0, start < 0 ? Long.MAX_VALUE : start),
+          List.of());
+    }
+    return result;
   }
 
   @Override
@@ -104,10 +136,10 @@ final class HistoryShard extends ShareShardBridge {
     var result = keepHistories(super.readStateAndMaybeUpdateLeaderEpoch(request));
     var topic = result.response().results().getFirst();
     var partition = topic.partitions().getFirst();
-    history(
-            SharePartitionKey.getInstance(
-                request.groupId(), topic.topicId(), partition.partition()))
-        .addTo(partition);
+    var key =
+        SharePartitionKey.getInstance(request.groupId(), topic.topicId(), partition.partition());
+    history(key).addTo(partition);
+    failed.get(key).withRanges(List.of()).addTo(partition);
     return result;
   }
 
@@ -121,8 +153,8 @@ final class HistoryShard extends ShareShardBridge {
         SharePartitionKey.getInstance(request.groupId(), topic.topicId(), partition.partition());
     if (history(key).logEpoch() >= 0) {
       long end =
-          finished(state(key).stateBatches()).stream()
-              .mapToLong(SharePosition.Range::end)
+          StateRewrites.finished(state(key).stateBatches()).stream()
+              .mapToLong(Range::end)
               .reduce(partition.startOffset(), Math::max);
       history(key).addWithStateEnd(partition, end);
     }
@@ -136,7 +168,12 @@ final class HistoryShard extends ShareShardBridge {
 
   private <T> CoordinatorResult<T, CoordinatorRecord> keepHistories(
       CoordinatorResult<T, CoordinatorRecord> result) {
-    result.records().forEach(record -> history(keyOf(record)).addTo(record.value().message()));
+    result
+        .records()
+        .forEach(record -> {
+          history(keyOf(record)).addTo(record.value().message());
+          FailedRecordTable.addTo(record, failed.get(keyOf(record)), List.of());
+        });
     return result;
   }
 
@@ -152,8 +189,10 @@ final class HistoryShard extends ShareShardBridge {
                 key.topicId().toString(),
                 key.partition(),
                 state.startOffset(),
-                finished(state.stateBatches()),
-                history));
+                StateRewrites.finished(state.stateBatches()),
+                history,
+                failed.get(key),
+                StateRewrites.maxBatches(state)));
       }
     });
     return positions;
@@ -161,13 +200,6 @@ final class HistoryShard extends ShareShardBridge {
 
   private ShareHistory history(SharePartitionKey key) {
     return histories.getOrDefault(key, ShareHistory.UNKNOWN);
-  }
-
-  private static List<SharePosition.Range> finished(List<PersisterStateBatch> batches) {
-    return batches.stream()
-        .filter(it -> it.deliveryState() == ACKNOWLEDGED || it.deliveryState() == ARCHIVED)
-        .map(it -> new SharePosition.Range(it.firstOffset(), it.lastOffset() + 1))
-        .toList();
   }
 
   private static SharePartitionKey keyOf(CoordinatorRecord record) {

@@ -64,6 +64,18 @@ public final class ShareCoordinatorHost {
     return running == null ? CompletableFuture.completedFuture(List.of()) : running.positions();
   }
 
+  /// Makes the failed records in `offsets` available again, and forgets all earlier ones. Those
+  /// that could take the state beyond `maxBatches` stay failed. Any thread.
+  ///
+  /// @return whether this broker has committed that; false if it is not the coordinator
+  public CompletableFuture<Boolean> retry(
+      SharePartitionKey key, SharePosition.Range offsets, int maxBatches) {
+    ShareShards running = shards;
+    return running == null || closed
+        ? CompletableFuture.completedFuture(false)
+        : running.retry(key, offsets, maxBatches);
+  }
+
   /// The listener gets a deleted topic's id and one shard's positions in it, on the shard's loop.
   /// They are deleted when its result completes.
   public void beforeStateDeleted(

@@ -132,6 +132,16 @@ final class ShareShards {
                 LOG));
   }
 
+  CompletableFuture<Boolean> retry(
+      SharePartitionKey key, SharePosition.Range offsets, int maxBatches) {
+    return runtime
+        .scheduleWriteOperation(
+            "retry-failed-records",
+            new TopicPartition(Topic.SHARE_GROUP_STATE_TOPIC_NAME, service.partitionFor(key)),
+            shard -> ((HistoryShard) shard).retry(key, offsets, maxBatches))
+        .handle((error, _) -> error == Errors.NONE);
+  }
+
   CompletableFuture<List<SharePosition>> positions() {
     var parts =
         runtime.scheduleReadAllOperation(

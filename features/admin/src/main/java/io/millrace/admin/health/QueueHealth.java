@@ -8,6 +8,7 @@ import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.report.ShareRetention;
 import io.millrace.admin.text.Counts;
+import io.millrace.admin.text.ShellCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +47,8 @@ public final class QueueHealth {
 
   private static List<Problem> retentionProblems(ClusterReport<List<ShareRetention>> report) {
     List<ShareRetention> rows = report.brokers().values().stream().flatMap(List::stream).toList();
-    return Stream.concat(
+    return Stream.of(
+            queues(rows, it -> it.failed() + it.failedLost()).map(QueueHealth::failedRecords),
             byQueue(
                 rows,
                 it -> it.recent() ? it.deleted() : 0,
@@ -60,6 +62,7 @@ public final class QueueHealth {
                 ProblemKind.SHARE_RECORDS_EXPIRING,
                 "has %s that retention will delete soon",
                 "Start more workers, or raise the topic's retention.ms or retention.bytes."))
+        .flatMap(problems -> problems)
         .toList();
   }
 
@@ -70,14 +73,7 @@ public final class QueueHealth {
       ProblemKind kind,
       String text,
       String remedy) {
-    return rows.stream()
-        .filter(it -> count.applyAsLong(it) > 0)
-        .collect(
-            Collectors.groupingBy(
-                it -> List.of(it.group(), it.topic()), LinkedHashMap::new, Collectors.toList()))
-        .values()
-        .stream()
-        .limit(MAX_PROBLEMS)
+    return queues(rows, count)
         .map(queue -> {
           String group = queue.getFirst().group();
           String records = Counts.of(queue.stream().mapToLong(count).sum(), "unfinished record");
@@ -88,6 +84,35 @@ public final class QueueHealth {
               .on(queue.stream().map(ShareRetention::id).toList())
               .inGroup(group);
         });
+  }
+
+  private static Stream<List<ShareRetention>> queues(
+      List<ShareRetention> rows, ToLongFunction<ShareRetention> count) {
+    return rows.stream()
+        .filter(it -> count.applyAsLong(it) > 0)
+        .collect(
+            Collectors.groupingBy(
+                it -> List.of(it.group(), it.topic()), LinkedHashMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .limit(MAX_PROBLEMS);
+  }
+
+  private static Problem failedRecords(List<ShareRetention> queue) {
+    String group = queue.getFirst().group();
+    long kept = queue.stream().mapToLong(ShareRetention::failed).sum();
+    long expiring = queue.stream().mapToLong(ShareRetention::failedExpiring).sum();
+    long lost = queue.stream().mapToLong(ShareRetention::failedLost).sum();
+    return Problem.of(
+            ProblemKind.SHARE_RECORDS_FAILED,
+            "share group %s has %s"
+                    .formatted(RequestParser.quote(group), Counts.of(kept + lost, "failed record"))
+                + (expiring > 0 ? "; retention will soon delete " + expiring : "")
+                + (lost > 0 ? "; " + lost + " can no longer be delivered" : ""),
+            "Fix the workers, then run: %s. With --discard, it gives the records up."
+                .formatted(new ShellCommand("group retry", group).flag("--execute")))
+        .on(queue.stream().map(ShareRetention::id).toList())
+        .inGroup(group);
   }
 
   private static List<Problem> reachedLimits(ClusterReport<List<ShareLimitUsage>> report) {

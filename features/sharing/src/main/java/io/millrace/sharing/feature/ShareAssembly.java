@@ -3,6 +3,7 @@ package io.millrace.sharing.feature;
 import io.millrace.admin.report.ShareLimitUsage;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.report.ShareRetention;
+import io.millrace.admin.report.ShareRetry;
 import io.millrace.coordination.share.StateMessages;
 import io.millrace.metadata.config.QueueSettings;
 import io.millrace.network.request.ApiHandler;
@@ -95,7 +96,12 @@ final class ShareAssembly implements FeatureInstance {
 
   @Override
   public void registerOperations(OperationRegistry registry) {
-    registry.read(ShareRetention.OPERATION, new ShareRetentionHandler(broker, registry));
+    var retention = new ShareRetentionHandler(broker, registry);
+    registry.read(ShareRetention.OPERATION, retention);
+    registry.change(
+        ShareRetry.OPERATION,
+        new ShareRetryHandler(
+            broker, registry, retention, group -> service().ifPresent(it -> it.verify(group))));
     registry.perBroker(
         ShareLimitUsage.OPERATION,
         _ ->
@@ -128,7 +134,15 @@ final class ShareAssembly implements FeatureInstance {
 
   @Override
   public List<MetricSource> metrics() {
-    return List.of(new ShareMetrics(this::service, broker.groups()::shareOffsets));
+    return List.of(
+        new ShareMetrics(this::service, broker.groups()::shareOffsets, this::failedRecords));
+  }
+
+  private CompletableFuture<List<ShareMetrics.Count>> failedRecords() {
+    return broker
+        .shares()
+        .positions()
+        .thenApply(all -> ShareMetrics.failed(all, broker.clientImage().get().topics()));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.millrace.sharing.feature;
 
 import io.millrace.admin.report.KeyOrderStatus;
 import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.coordination.share.SharePosition;
 import io.millrace.runtime.metrics.Labels;
 import io.millrace.runtime.metrics.MetricSink;
 import io.millrace.runtime.metrics.MetricSink.Kind;
@@ -14,32 +15,43 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.image.TopicsImage;
 
 /// Metrics of share groups. The group's coordinator reports the lag, so that a group without
 /// members has one. Partition leaders report the rest.
 public final class ShareMetrics implements MetricSource {
-  private record Lag(Labels labels, long records) {}
+  public record Count(Labels labels, long records) {}
 
   private final Supplier<Optional<ShareService>> service;
   private final Supplier<CompletableFuture<List<DescribeShareGroupOffsetsResponseGroup>>> offsets;
+  private final Supplier<CompletableFuture<List<Count>>> failedRecords;
   private final AtomicBoolean readingLag = new AtomicBoolean();
   private volatile List<SharePartitionStatus> partitions = List.of();
-  private volatile List<Lag> lags = List.of();
+  private volatile List<Count> lags = List.of();
+  private volatile List<Count> failed = List.of();
 
   /// @param offsets describes the share groups that this broker coordinates
   public ShareMetrics(
       Supplier<Optional<ShareService>> service,
-      Supplier<CompletableFuture<List<DescribeShareGroupOffsetsResponseGroup>>> offsets) {
+      Supplier<CompletableFuture<List<DescribeShareGroupOffsetsResponseGroup>>> offsets,
+      Supplier<CompletableFuture<List<Count>>> failedRecords) {
     this.service = service;
     this.offsets = offsets;
+    this.failedRecords = failedRecords;
   }
 
   @Override
   public void refresh(Runnable then) {
     List<CompletableFuture<?>> parts = new ArrayList<>();
     service.get().ifPresent(it -> parts.add(it.status().thenAccept(rows -> partitions = rows)));
+    parts.add(
+        failedRecords
+            .get()
+            .whenComplete((counts, failure) -> failed = failure == null ? counts : List.of()));
     if (readingLag.compareAndSet(false, true)) {
       parts.add(
           offsets
@@ -53,15 +65,28 @@ public final class ShareMetrics implements MetricSource {
         .whenComplete((_, _) -> then.run());
   }
 
+  /// Only share-partitions with failed records have a sample.
+  static List<Count> failed(List<SharePosition> positions, TopicsImage topics) {
+    List<Count> counts = new ArrayList<>();
+    for (SharePosition it : positions) {
+      long records = it.failed().count() + it.failed().lost();
+      if (records > 0
+          && topics.getTopic(Uuid.fromString(it.topicId())) instanceof TopicImage topic) {
+        counts.add(new Count(labels(it.group(), topic.name(), it.partition()), records));
+      }
+    }
+    return counts;
+  }
+
   /// An unknown lag has no sample.
-  private static List<Lag> lags(List<DescribeShareGroupOffsetsResponseGroup> groups) {
-    List<Lag> known = new ArrayList<>();
+  private static List<Count> lags(List<DescribeShareGroupOffsetsResponseGroup> groups) {
+    List<Count> known = new ArrayList<>();
     for (var group : groups) {
       for (var topic : group.topics()) {
         for (var partition : topic.partitions()) {
           if (partition.errorCode() == Errors.NONE.code() && partition.lag() >= 0) {
             known.add(
-                new Lag(
+                new Count(
                     labels(group.groupId(), topic.topicName(), partition.partitionIndex()),
                     partition.lag()));
           }
@@ -84,6 +109,11 @@ public final class ShareMetrics implements MetricSource {
     }
     out.family("millrace_share_lag", Kind.GAUGE, "Unfinished records of a share group.");
     lags.forEach(lag -> out.sampleAt(lag.labels, lag.records));
+    out.family(
+        "millrace_share_failed_records",
+        Kind.GAUGE,
+        "Records that failed without a dead letter, and were neither retried nor discarded.");
+    failed.forEach(count -> out.sampleAt(count.labels, count.records));
     write(
         out,
         "start_offset",

@@ -6,6 +6,7 @@ import io.millrace.admin.api.Operation;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.admin.report.ShareRetention;
+import io.millrace.coordination.share.FailedRecords;
 import io.millrace.coordination.share.SharePosition;
 import io.millrace.spi.BrokerContext;
 import io.millrace.spi.management.OperationContext;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -59,13 +61,27 @@ final class ShareRetentionHandler
   @Override
   public CompletionStage<ClusterReport<List<ShareRetention>>> handle(
       OperationContext context, SharePartitionStatus.Request request) {
+    return read(context, request.group(), this::row)
+        .thenApply(report ->
+            report.map(rows ->
+                rows.stream()
+                    .filter(it -> it.expiring() + it.deleted() + it.failed() + it.failedLost() > 0)
+                    .toList()));
+  }
+
+  /// One row for each share-partition that the caller may see, by leader.
+  ///
+  /// @param groups empty for all
+  <T> CompletionStage<ClusterReport<List<T>>> read(
+      OperationContext context,
+      List<String> groups,
+      BiFunction<RetentionForecast, SharePosition, T> row) {
     return positions
         .apply(new Operation.NoParameters())
         .thenCompose(coordinators -> {
-          var selected = select(context, Set.copyOf(request.group()), coordinators);
+          var selected = select(context, Set.copyOf(groups), coordinators);
           if (selected.isEmpty()) {
-            return CompletableFuture.completedFuture(
-                coordinators.map(_ -> List.<ShareRetention>of()));
+            return CompletableFuture.completedFuture(coordinators.map(_ -> List.<T>of()));
           }
           var topics = selected.keySet().stream().map(TopicPartition::topic).distinct().toList();
           return forecasts
@@ -73,7 +89,7 @@ final class ShareRetentionHandler
               .thenApply(leaders -> {
                 leaders.unavailable().putAll(coordinators.unavailable());
                 leaders.brokers().keySet().removeAll(coordinators.unavailable().keySet());
-                return leaders.map(logs -> rows(logs, selected));
+                return leaders.map(logs -> rows(logs, selected, row));
               });
         })
         .thenApply(report -> report.mapReasons(context::redact));
@@ -99,12 +115,14 @@ final class ShareRetentionHandler
     return selected;
   }
 
-  private List<ShareRetention> rows(
-      List<RetentionForecast> logs, Map<TopicPartition, Map<String, SharePosition>> selected) {
+  private static <T> List<T> rows(
+      List<RetentionForecast> logs,
+      Map<TopicPartition, Map<String, SharePosition>> selected,
+      BiFunction<RetentionForecast, SharePosition, T> row) {
     return logs.stream()
         .flatMap(log ->
-            selected.getOrDefault(log.id(), Map.of()).values().stream().map(it -> row(log, it)))
-        .filter(row -> row.expiring() > 0 || row.deleted() > 0)
+            selected.getOrDefault(log.id(), Map.of()).values().stream()
+                .map(it -> row.apply(log, it)))
         .toList();
   }
 
@@ -112,12 +130,20 @@ final class ShareRetentionHandler
     // A leader counts deleted records only when the group fetches.
     long uncounted = position.unfinishedBelow(log.logStart());
     long ageMs = broker.world().clock().wallMs() - position.history().deletedAtMs();
+    FailedRecords kept = position.failed().within(log.logStart(), Long.MAX_VALUE);
     return new ShareRetention(
         position.group(),
         log.id().topic(),
         position.partition(),
         position.unfinishedBelow(log.expiringBelow()) - uncounted,
         position.history().deleted() + uncounted,
-        uncounted > 0 || ageMs < RECENT_MS);
+        uncounted > 0 || ageMs < RECENT_MS,
+        kept.count(),
+        kept.within(0, log.expiringBelow()).count(),
+        kept.lost() + position.failed().count() - kept.count(),
+        kept.ranges().stream()
+            .limit(ShareRetention.MAX_LISTED_RANGES)
+            .map(it -> new ShareRetention.Offsets(it.start(), it.end() - 1))
+            .toList());
   }
 }

@@ -107,6 +107,11 @@ public final class SharePartition {
     state.verify();
   }
 
+  /// Closes this if the stored state was changed by someone else.
+  public void verify() {
+    state.verify();
+  }
+
   public void detach() {
     sessions--;
   }

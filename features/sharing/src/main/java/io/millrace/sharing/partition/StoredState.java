@@ -2,7 +2,9 @@ package io.millrace.sharing.partition;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.millrace.coordination.share.FailedRecords;
 import io.millrace.coordination.share.ShareHistory;
+import io.millrace.coordination.share.SharePosition.Range;
 import io.millrace.coordination.share.StateMessages;
 import io.millrace.runtime.Invariant;
 import io.millrace.sharing.window.DeliveryRange;
@@ -37,6 +39,7 @@ final class StoredState {
   private final SharePartition owner;
   private @Nullable DeliveryWindow window;
   private int stateEpoch;
+  private int generation;
   private long storedStart;
   private long storedFinished;
   private ShareHistory history = ShareHistory.UNKNOWN;
@@ -144,6 +147,10 @@ final class StoredState {
             loop.context().world().clock().wallMs());
     storedHeldKeys = (BitSet) heldKeys(changed).clone();
     history.withHeldKeys(storedHeldKeys).addTo(state);
+    new FailedRecords(generation, 0, List.of())
+        .plus(
+            changed.takeFailed().stream().map(it -> new Range(it.first(), it.last() + 1)).toList())
+        .addTo(state);
     lacksLogEpoch = false;
     for (DeliveryRange range : changed.takeChanges()) {
       state
@@ -220,14 +227,18 @@ final class StoredState {
     }
     long finished =
         ranges.stream().filter(DeliveryRange::isFinished).mapToLong(DeliveryRange::size).sum();
+    int storedGeneration =
+        FailedRecords.of(stored) instanceof FailedRecords it ? it.generation() : 0;
     if (window != null
         && (stored.stateEpoch() != stateEpoch
+            || storedGeneration != generation
             || stored.startOffset() != storedStart
             || finished != storedFinished)) {
       owner.close(Errors.FENCED_STATE_EPOCH);
       return;
     }
     stateEpoch = stored.stateEpoch();
+    generation = storedGeneration;
     storedStart = stored.startOffset();
     storedFinished = finished;
     verified = true;

@@ -1,5 +1,6 @@
 package io.millrace.sharing.session;
 
+import io.millrace.metadata.config.ShellBackoff;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.Timer;
@@ -80,7 +81,9 @@ final class PendingRequest {
     outstanding++;
     partition.acknowledge(
         session.member,
-        batches,
+        ShellBackoff.CLIENT_ID.equals(request.origin().context().clientId())
+            ? batches.stream().map(Acknowledgement::fromShell).toList()
+            : batches,
         outcome -> {
           result.acknowledgeError = outcome;
           completePart();

@@ -149,6 +149,12 @@ final class SessionTable {
     List.copyOf(groups.values()).forEach(LocalGroup::refreshSettings);
   }
 
+  void verify(String id) {
+    if (groups.get(id) instanceof LocalGroup group) {
+      group.partitions().forEach(SharePartition::verify);
+    }
+  }
+
   List<SharePartitionStatus> status() {
     return partitions().stream().flatMap(partition -> partition.status().stream()).toList();
   }

@@ -40,6 +40,11 @@ public final class ShareService {
     tables.forEach(table -> table.post(table::refreshSettings));
   }
 
+  /// The stored state of the group may have changed.
+  public void verify(String group) {
+    tables.forEach(table -> table.post(() -> table.verify(group)));
+  }
+
   /// The share-partitions that this broker has loaded.
   public CompletableFuture<List<SharePartitionStatus>> status() {
     CompletableFuture<List<SharePartitionStatus>> all =

@@ -16,6 +16,9 @@ public record Acknowledgement(long first, long last, List<Byte> types) {
   public static final byte REJECT = 3;
   public static final byte RENEW = 4;
 
+  /// A release by `consume --exec`. Not a type of the protocol.
+  static final byte SHELL_RELEASE = 5;
+
   public static Acknowledgement of(ShareFetchRequestData.AcknowledgementBatch batch) {
     return new Acknowledgement(batch.firstOffset(), batch.lastOffset(), batch.acknowledgeTypes());
   }
@@ -44,6 +47,12 @@ public record Acknowledgement(long first, long last, List<Byte> types) {
       previous = batch.last;
     }
     return true;
+  }
+
+  /// This batch with the default back-off of `consume --exec` for its releases.
+  public Acknowledgement fromShell() {
+    return new Acknowledgement(
+        first, last, types.stream().map(it -> it == RELEASE ? SHELL_RELEASE : it).toList());
   }
 
   byte typeAt(long offset) {

@@ -3,6 +3,7 @@ package io.millrace.sharing.window;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.millrace.admin.report.SharePartitionStatus.DeliveryTotals;
+import io.millrace.metadata.config.ShellBackoff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -30,6 +31,7 @@ public final class DeliveryWindow {
   private final Supplier<ShareSettings> settings;
   private final RangeMap ranges;
   private final List<DeliveryRange> changes = new ArrayList<>();
+  private final List<DeliveryRange> failed = new ArrayList<>();
   private @Nullable KeyOrder order;
   private boolean writing;
   private long delivered;
@@ -103,7 +105,8 @@ public final class DeliveryWindow {
   public long room() {
     ShareSettings group = settings.get();
     long span = ranges.end() - ranges.start();
-    long maxSpan = group.queue().hasBackoff() ? Integer.MAX_VALUE : group.maxLocks();
+    long maxSpan =
+        group.queue().hasBackoff() || ranges.inBackoff() > 0 ? Integer.MAX_VALUE : group.maxLocks();
     // Acknowledgements may turn each unfinished offset into a range of its own.
     long freeRanges = MAX_RANGES - ranges.size() - (span - ranges.finished());
     return Math.min(Math.min(maxSpan - span, freeLocks()), freeRanges);
@@ -227,6 +230,7 @@ public final class DeliveryWindow {
         discard(range, true);
       }
       case Acknowledgement.RELEASE -> release(range, nowNanos);
+      case Acknowledgement.SHELL_RELEASE -> releaseFromShell(range, nowNanos);
       case Acknowledgement.RENEW -> put(range.withDeadline(lockDeadline(nowNanos)));
       case Acknowledgement.GAP -> change(range.to(RecordState.ARCHIVED));
       default -> throw new IllegalArgumentException("acknowledge type " + type);
@@ -276,11 +280,15 @@ public final class DeliveryWindow {
     }
   }
 
-  /// Finishes offsets in the state ARCHIVING.
+  /// Finishes offsets that were rejected or have reached the delivery limit.
   ///
-  /// @param stored false if the group no longer has a dead-letter topic
+  /// @param stored whether they have dead letters; if not, they are queued for [#takeFailed]
   public void archive(DeliveryRange range, boolean stored) {
-    deadLettered += stored ? range.size() : 0;
+    if (stored) {
+      deadLettered += range.size();
+    } else {
+      failed.add(range);
+    }
     change(range.to(RecordState.ARCHIVED));
   }
 
@@ -293,11 +301,23 @@ public final class DeliveryWindow {
     }
   }
 
+  private void releaseFromShell(DeliveryRange range, long nowNanos) {
+    ShareSettings group = settings.get();
+    int deliveries = range.deliveries();
+    if (deliveries >= group.deliveryLimit() || group.queue().hasBackoff()) {
+      release(range, nowNanos);
+    } else {
+      long deadline = nowNanos + MILLISECONDS.toNanos(ShellBackoff.waitMs(deliveries));
+      change(range.to(RecordState.AVAILABLE).withDeadline(deadline));
+    }
+  }
+
   private void discard(DeliveryRange range, boolean byRejection) {
-    change(
-        settings.get().deadLetterTopic().isEmpty()
-            ? range.to(RecordState.ARCHIVED)
-            : range.toArchiving(byRejection));
+    if (settings.get().deadLetterTopic().isEmpty()) {
+      archive(range, false);
+    } else {
+      change(range.toArchiving(byRejection));
+    }
   }
 
   private DeliveryRange withBackoff(DeliveryRange range, long nowNanos) {
@@ -355,6 +375,14 @@ public final class DeliveryWindow {
     List<DeliveryRange> taken =
         changes.stream().map(it -> it.isFinished() ? ranges.at(it.last()) : it).distinct().toList();
     changes.clear();
+    return taken;
+  }
+
+  /// The offsets that were archived without a dead letter since the last call. They must be stored
+  /// in the same write as [#takeChanges].
+  public List<DeliveryRange> takeFailed() {
+    List<DeliveryRange> taken = List.copyOf(failed);
+    failed.clear();
     return taken;
   }
 

@@ -42,7 +42,7 @@ class CommandTimeoutTest {
           topic list; topic describe d; topic create a b c; topic alter spare -p 9
           topic delete spare; topic hot d; topic send-back d; topic trim spare -o 0
           group list; group describe g; group lag; group delete g
-          group reset-offsets g --to-earliest -t d; group delete-offsets g --topic d
+          group reset-offsets g --to-earliest -t d; group delete-offsets g --topic d; group retry g
           config describe topic d; config set topic d segment.ms=600000
           config unset topic d segment.ms
           acl list; acl allow u read topic d; acl deny u read topic d; acl check u read topic d

@@ -4,20 +4,21 @@ import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.client.ShareRequests.Delivery;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// The rules for a share group with dead letters. [ReadsAgree] checks the contents of its
-/// deliveries.
+/// The rules for a share group. [ReadsAgree] checks the contents of its deliveries.
 ///
 /// 1. Within a leader epoch, a record has at most one valid lock.
 /// 2. After a confirmed accept or reject, neither that leader nor a later one delivers the record.
-/// 3. In the end each record was accepted or has a dead letter. A confirmed reject has one, and a
-///    confirmed accept has none.
+/// 3. In the end each record was accepted, or is kept: it has a dead letter, or is stored as
+///    failed. A confirmed reject is kept, and a confirmed accept is not.
 public final class JobsFinishOnce {
   /// When a request was sent, and the bounds of the leader epoch in which it was served.
   public record Served(long sentTick, int minEpoch, int maxEpoch) {
@@ -40,6 +41,7 @@ public final class JobsFinishOnce {
   /// By value, which a producer without retries stores once.
   private final Map<String, Job> jobs = new LinkedHashMap<>();
 
+  private final Set<List<Long>> failed = new HashSet<>();
   private long ticks;
 
   /// Orders the events of all workers.
@@ -90,28 +92,38 @@ public final class JobsFinishOnce {
     job(value).hasLetter = true;
   }
 
+  public void onFailed(int partition, long offset) {
+    failed.add(List.of((long) partition, offset));
+  }
+
   void check(FinalState end, ClusterView view) {
     if (!end.program.topicNames().contains(ShareRequests.JOBS)) {
       return;
     }
     for (int index = 0; index < ShareRequests.PARTITIONS; index++) {
-      for (String value :
-          view.log(new TopicPartition(ShareRequests.JOBS, index)).offsets().keySet()) {
+      for (var record :
+          view.log(new TopicPartition(ShareRequests.JOBS, index)).offsets().entrySet()) {
+        String value = record.getKey();
         Job job = job(value);
+        boolean kept = job.hasLetter || failed.contains(List.of((long) index, record.getValue()));
         require(
-            job.hasLetter || (job.acceptSent && job.confirmed != AcknowledgeType.REJECT),
+            kept || (job.acceptSent && job.confirmed != AcknowledgeType.REJECT),
             value,
-            "was neither accepted nor dead-lettered");
+            "was neither accepted nor kept");
         require(
-            !job.hasLetter || job.confirmed != AcknowledgeType.ACCEPT,
+            !kept || job.confirmed != AcknowledgeType.ACCEPT,
             value,
-            "was accepted and has a dead letter");
+            "was accepted and is kept as failed");
       }
     }
   }
 
   public long confirmed() {
     return jobs.values().stream().filter(job -> job.confirmed != null).count();
+  }
+
+  public long failed() {
+    return failed.size();
   }
 
   public long letters() {

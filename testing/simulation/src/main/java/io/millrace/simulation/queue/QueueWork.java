@@ -49,7 +49,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
-/// The consumers of the workload `queue`: a share group with dead letters and `read_committed`.
+/// The consumers of the workload `queue`: a share group with `read_committed`. It has dead letters
+/// unless the seed is a multiple of 4.
 public final class QueueWork implements SimulatedClient {
 
   static final int LOCK_MS = 1_000;
@@ -65,6 +66,8 @@ public final class QueueWork implements SimulatedClient {
   private final ClusterClient client;
   private final CoordinatorLink coordinator;
 
+  private final boolean hasLetters;
+
   private int workers;
   private boolean healed;
   private List<Long> lags = List.of();
@@ -75,6 +78,7 @@ public final class QueueWork implements SimulatedClient {
     this.machine = machine;
     this.cluster = cluster;
     this.replicas = model.program.scenario().replicas();
+    this.hasLetters = model.program.seed() % 4 != 0;
     this.client = client("queue-auditor");
     this.coordinator = new CoordinatorLink(client, GROUP);
   }
@@ -123,7 +127,7 @@ public final class QueueWork implements SimulatedClient {
             "share.isolation.level=read_committed",
             "share.record.lock.duration.ms=" + LOCK_MS,
             "share.retry.backoff.ms=" + 100 * client.random().nextInt(2),
-            "errors.deadletterqueue.topic.name=" + LETTERS,
+            "errors.deadletterqueue.topic.name=" + (hasLetters ? LETTERS : ""),
             "errors.deadletterqueue.copy.record.enable=true"));
     // A broker without these settings would start at the latest offset.
     var group = new ConfigResource(ConfigResource.Type.GROUP, GROUP);
@@ -213,12 +217,21 @@ public final class QueueWork implements SimulatedClient {
     return healed;
   }
 
-  /// Waits for a lag of 0, and reads the dead letters.
+  /// Waits for a lag of 0, and reads the dead letters and the failed records.
   public void drain(Predicate<BooleanSupplier> eventually) {
     client.loop().execute(this::readLag);
     await(eventually, "a lag of 0", this::isDrained);
     LogTail letters = tail(LETTERS, 0, batch -> batch.forEach(this::onDeadLetter));
     await(eventually, "the end of the dead letters", letters::isAtEnd);
+    if (!hasLetters) {
+      var last = new ShareStateAdvances();
+      for (int i = 0; i < STATE_PARTITIONS; i++) {
+        LogTail states = tail(Topic.SHARE_GROUP_STATE_TOPIC_NAME, i, last::onBatch);
+        await(eventually, "the end of the share state", states::isAtEnd);
+      }
+      IntStream.range(0, PARTITIONS)
+          .forEach(i -> last.failed(i).forEach(offset -> rules.onFailed(i, offset)));
+    }
   }
 
   private void onDeadLetter(Record letter) {
@@ -265,5 +278,6 @@ public final class QueueWork implements SimulatedClient {
   public void addFigures(Map<String, Long> figures) {
     figures.put("jobs", rules.confirmed());
     figures.put("dead letters", rules.letters());
+    figures.put("failed records", rules.failed());
   }
 }

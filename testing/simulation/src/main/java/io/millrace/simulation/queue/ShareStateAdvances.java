@@ -1,10 +1,13 @@
 package io.millrace.simulation.queue;
 
+import io.millrace.coordination.share.FailedRecords;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.client.ShareRequests;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -21,6 +24,7 @@ final class ShareStateAdvances {
   private static final class State {
     int epoch = -1;
     long start = -1;
+    FailedRecords failed = FailedRecords.NONE;
 
     /// The rank of each offset: its delivery count, then its state.
     final TreeMap<Long, Integer> ranks = new TreeMap<>();
@@ -49,8 +53,19 @@ final class ShareStateAdvances {
                     it.deliveryCount(),
                     it.deliveryState()));
         advance(state, update.startOffset());
+        state.failed = state.failed.plus(failedIn(update).ranges());
       }
     }
+  }
+
+  private static FailedRecords failedIn(Message record) {
+    return Objects.requireNonNullElse(FailedRecords.of(record), FailedRecords.NONE);
+  }
+
+  /// The offsets that a new coordinator would load as failed.
+  LongStream failed(int partition) {
+    return state(partition).failed.ranges().stream()
+        .flatMapToLong(it -> LongStream.range(it.start(), it.end()));
   }
 
   private State state(int partition) {
@@ -63,6 +78,7 @@ final class ShareStateAdvances {
       state.start = -1;
       state.ranks.clear();
     }
+    state.failed = failedIn(snapshot);
     advance(state, snapshot.startOffset());
     Map<Long, Integer> ranks = new TreeMap<>();
     snapshot

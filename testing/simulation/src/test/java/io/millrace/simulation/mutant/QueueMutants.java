@@ -127,6 +127,19 @@ final class QueueMutants {
             "bypasses quotas",
             "aQuotaDelaysFetchesAndWithholdsNoLockedRecords",
             in("network.request.connection.MessageAnswer", "fetchedBytes").returns(0L)),
+        SceneMutants.of(
+            "a queue lets a late write undo a retry",
+            "FailedRecordScenes.aWriteFromBeforeARetryDoesNotUndoIt",
+            in("coordination.share.HistoryShard", "retry").takes("generation", -1)),
+        SceneMutants.of(
+            "a queue forgets failed records at a reset",
+            "FailedRecordScenes.aResetKeepsTheFailedRecordsBeforeItsOffset",
+            in("coordination.share.HistoryShard", "initializeState").doesNotCall("addTo")),
+        Mutant.of(
+                "a queue drops its failed records",
+                CALM,
+                in("coordination.share.FailedRecordTable", "replay").isEmpty())
+            .caught(4, JOBS),
         Mutant.of(
                 "a queue hashes only a part of its coordinator key",
                 CALM,

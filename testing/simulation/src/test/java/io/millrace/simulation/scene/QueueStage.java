@@ -7,6 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.api.Operation;
 import io.millrace.admin.health.HealthReport;
+import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.admin.report.ShareRetention;
+import io.millrace.admin.report.ShareRetry;
+import io.millrace.coordination.share.FailedRecords;
+import io.millrace.coordination.share.StateMessages;
 import io.millrace.runtime.World;
 import io.millrace.simulation.SteadyCluster;
 import io.millrace.simulation.client.BlockingClient;
@@ -35,14 +40,18 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.share.SharePartitionKey;
 
 /// One node with a share group at offset 0 of one partition. Each call runs the simulation until
 /// its response has arrived.
@@ -134,6 +143,37 @@ final class QueueStage {
   String health() {
     BlockingClient broker = this::call;
     return broker.read(HealthReport.OPERATION, new Operation.NoParameters()).toString();
+  }
+
+  /// Empty if the group has no failed, expiring or deleted records.
+  List<ShareRetention> retention() {
+    BlockingClient broker = this::call;
+    return broker
+        .read(ShareRetention.OPERATION, new SharePartitionStatus.Request(List.of(GROUP)))
+        .brokers()
+        .get(1);
+  }
+
+  /// Returns the plan.
+  List<ShareRetry.Partition> retry(boolean discard) {
+    BlockingClient broker = this::call;
+    var request = new ShareRetry.Request(GROUP, List.of(), discard);
+    ShareRetry plan = broker.read(ShareRetry.OPERATION, request);
+    broker.apply(ShareRetry.OPERATION, "retry-" + machine().clock().nanos(), request);
+    return plan.partitions();
+  }
+
+  /// Writes a start offset as a leader does that has loaded the state after this many retries.
+  Errors writeStateOfGeneration(int generation, long startOffset) {
+    var key = SharePartitionKey.getInstance(GROUP, admin.topicId(JOBS), 0);
+    var stored = (ReadShareGroupStateResponseData) call(StateMessages.read(key, 0));
+    var state =
+        new WriteShareGroupStateRequestData.PartitionData()
+            .setStateEpoch(stored.results().getFirst().partitions().getFirst().stateEpoch())
+            .setStartOffset(startOffset);
+    new FailedRecords(generation, 0, List.of()).addTo(state);
+    var response = (WriteShareGroupStateResponseData) call(StateMessages.write(key, state));
+    return Errors.forCode(response.results().getFirst().partitions().getFirst().errorCode());
   }
 
   void configureJobs(String setting) {
