@@ -11,6 +11,7 @@ import io.millrace.cli.records.text.RecordOutput;
 import io.millrace.cli.records.text.RecordPrinter;
 import io.millrace.cli.records.text.Template;
 import io.millrace.cli.records.text.TemplatePrinter;
+import io.millrace.metadata.config.ShellBackoff;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.Deadline;
@@ -29,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
@@ -69,6 +69,9 @@ public final class ConsumeCommand implements Callable<Integer> {
   private static final Duration SHARE_JOIN_ALLOWANCE = Duration.ofSeconds(10);
 
   private static final long CLOSE_TIMEOUT_MS = 5_000;
+
+  /// Each job is a member, and a share group has 200 by default.
+  private static final int MAX_PARALLEL = 200;
 
   private final Console console;
 
@@ -111,8 +114,15 @@ public final class ConsumeCommand implements Callable<Integer> {
       paramLabel = "CMD",
       description =
           "With --share-group, run this shell command for each record, with the record"
-              + " as its input. Exit status 0 accepts the record, and any other releases it.")
+              + " as its input. Exit status 0 accepts the record, and any other releases it"
+              + " for a later attempt.")
   @Nullable String exec;
+
+  @Option(
+      names = "--parallel",
+      paramLabel = "N",
+      description = "With --exec, run up to N commands at a time (default: 1).")
+  int parallel = 1;
 
   @Mixin Extent extent = new Extent();
   @Mixin Selection selection = new Selection();
@@ -227,16 +237,13 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   private int consumeShared(String id, CountDownLatch closed) throws IOException {
     try (var out = new ConsumeOutput(console, true);
-        var warnings = ClientWarnings.listen(client.bootstrap());
-        var consumer =
-            new KafkaShareConsumer<>(
-                shareConfig(id, out), new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        var jobs = new JobRunner(console, consumer, jobHandler(out))) {
+        var warnings = ClientWarnings.listen(client.bootstrap())) {
+      var workers =
+          new ShareWorkers(console, shareConfig(id), topics, extent, out, jobHandler(out));
       Deadline.current().explain(() -> timedOut(warnings, false));
       Deadline.current().extend(client.hasTimeout() ? Duration.ZERO : SHARE_JOIN_ALLOWANCE);
-      Thread onSignal = wakeOnSignal(jobs::wakeUp, closed);
-      consumer.subscribe(topics);
-      long printed = new ShareConsumeRun(consumer, extent, out).consume(jobs);
+      Thread onSignal = wakeOnSignal(workers::stop, closed);
+      long printed = workers.run(parallel);
       Runtime.getRuntime().removeShutdownHook(onSignal);
       return end(printed);
     } catch (WakeupException _) {
@@ -254,12 +261,14 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
   }
 
-  private Map<String, Object> shareConfig(String id, ConsumeOutput out) {
+  private Map<String, Object> shareConfig(String id) {
     Map<String, Object> config = client.connect();
+    config.put("group.id", id);
     if (exec != null) {
       config.put("max.poll.records", 1);
+      config.replace("client.id", "millrace-cli", ShellBackoff.CLIENT_ID);
     }
-    return ShareConsumeRun.configure(config, id, out.isPipe() || extent.maxMessages != null);
+    return config;
   }
 
   private JobHandler jobHandler(ConsumeOutput out) {
@@ -316,6 +325,10 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
     if (exec != null && (shareGroup == null || exec.isBlank())) {
       throw CommandFailure.usage("--exec needs a command and --share-group", "");
+    }
+    if (parallel < 1 || parallel > MAX_PARALLEL || (parallel > 1 && exec == null)) {
+      throw CommandFailure.usage(
+          "--parallel needs --exec, and a number from 1 to " + MAX_PARALLEL, "");
     }
     if (shareGroup != null) {
       requireShareOptions();

@@ -1,5 +1,7 @@
 package io.millrace.cli.records;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.millrace.cli.records.text.RecordPrinter;
 import io.millrace.runtime.Invariant;
 import io.millrace.toolkit.CommandFailure;
@@ -8,10 +10,13 @@ import io.millrace.toolkit.process.Children;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 
 /// The destination of the records of `consume --share-group`.
 interface JobHandler {
@@ -48,6 +53,9 @@ interface JobHandler {
       implements JobHandler {
     private static final int NOT_EXECUTABLE = 126;
     private static final int NOT_FOUND = 127;
+
+    /// A larger environment could exceed the limit of the operating system.
+    private static final int MAX_KEY_BYTES = 32 << 10;
 
     @Override
     public boolean handle(List<ConsumerRecord<byte[], byte[]>> records)
@@ -86,6 +94,7 @@ interface JobHandler {
       variables.put("JOB_PARTITION", Integer.toString(record.partition()));
       variables.put("JOB_OFFSET", Long.toString(record.offset()));
       record.deliveryCount().ifPresent(count -> variables.put("JOB_DELIVERY", count.toString()));
+      putKey(variables, record.key());
       Process process = Children.start(builder);
       Thread.ofPlatform().daemon().start(() -> write(input, process));
       try {
@@ -93,6 +102,19 @@ interface JobHandler {
       } catch (InterruptedException e) {
         Children.end(process);
         throw e;
+      }
+    }
+
+    /// A variable can hold neither NUL nor, through Java, invalid UTF-8.
+    private static void putKey(Map<String, String> variables, byte @Nullable [] key) {
+      variables.remove("JOB_KEY");
+      variables.remove("JOB_KEY_BASE64");
+      if (key != null && key.length <= MAX_KEY_BYTES) {
+        variables.put("JOB_KEY_BASE64", Base64.getEncoder().encodeToString(key));
+        String text = new String(key, UTF_8);
+        if (text.indexOf(0) < 0 && Arrays.equals(text.getBytes(UTF_8), key)) {
+          variables.put("JOB_KEY", text);
+        }
       }
     }
 

@@ -30,21 +30,27 @@ final class JobRunner implements AutoCloseable {
   private final Console console;
   private final ShareConsumer<byte[], byte[]> consumer;
   private final JobHandler handler;
+  private final Deadline deadline;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("job").daemon().factory());
   private volatile Future<Boolean> job = CompletableFuture.completedFuture(false);
 
-  JobRunner(Console console, ShareConsumer<byte[], byte[]> consumer, JobHandler handler) {
+  JobRunner(
+      Console console,
+      ShareConsumer<byte[], byte[]> consumer,
+      JobHandler handler,
+      Deadline deadline) {
     this.console = console;
     this.consumer = consumer;
     this.handler = handler;
+    this.deadline = deadline;
   }
 
   /// @param records of the last poll
   void run(List<ConsumerRecord<byte[], byte[]>> records) throws IOException {
     job = thread.submit(() -> handler.handle(records));
     List<ConsumerRecord<byte[], byte[]>> locked = records;
-    try (var _ = Deadline.current().pause()) {
+    try (var _ = deadline.pause()) {
       while (!awaitJob()) {
         locked = renew(locked);
       }

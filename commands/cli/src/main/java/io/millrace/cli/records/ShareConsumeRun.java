@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -14,7 +13,7 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 
-/// One call of `consume --share-group`. Polls until a limit is reached.
+/// One member of `consume --share-group`. Polls until a limit is reached.
 ///
 /// Each poll of Kafka's client requests a fetch. If a record is just arriving, that fetch acquires
 /// the next one, whose lock cannot be renewed until the first is finished. So polls are long, and
@@ -34,7 +33,8 @@ final class ShareConsumeRun {
   private final ShareConsumer<byte[], byte[]> consumer;
   private final Extent extent;
   private final ConsumeOutput out;
-  private final Deadline deadline = Deadline.current();
+  private final JobTally tally;
+  private final Deadline deadline;
   private volatile boolean polling;
 
   /// Null until the first fetch has completed.
@@ -49,44 +49,34 @@ final class ShareConsumeRun {
   /// On the watching thread.
   private double fetches;
 
-  ShareConsumeRun(ShareConsumer<byte[], byte[]> consumer, Extent extent, ConsumeOutput out) {
+  ShareConsumeRun(
+      ShareConsumer<byte[], byte[]> consumer,
+      Extent extent,
+      ConsumeOutput out,
+      JobTally tally,
+      Deadline deadline) {
     this.consumer = consumer;
     this.extent = extent;
     this.out = out;
+    this.tally = tally;
+    this.deadline = deadline;
   }
 
-  /// Each record that is acquired and not printed loses a delivery attempt. So a command that may
-  /// end at any record acquires them one by one.
-  static Map<String, Object> configure(Map<String, Object> config, String group, boolean oneByOne) {
-    config.put("group.id", group);
-    config.put("share.acknowledgement.mode", "explicit");
-    config.put("share.acquire.mode", "record_limit");
-    config.putIfAbsent("max.poll.records", oneByOne ? 1 : 500);
-    config.putIfAbsent("allow.auto.create.topics", "false");
-    config.putIfAbsent("fetch.max.wait.ms", 200);
-    return config;
-  }
-
-  /// Returns the number of handled records.
-  long consume(JobRunner jobs) throws IOException {
-    long limit = extent.maxMessages == null ? Long.MAX_VALUE : extent.maxMessages;
-    long handled = 0;
+  /// Ends when fewer than `batchSize` records are wanted, or the output or the idle time ends.
+  void consume(JobRunner jobs, int batchSize) throws IOException {
     try (var watcher =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("watch").daemon().factory())) {
       var _ =
           watcher.scheduleWithFixedDelay(this::watch, 0, WATCH_INTERVAL_MS, TimeUnit.MILLISECONDS);
-      while (handled < limit && !out.isBroken(0)) {
-        List<ConsumerRecord<byte[], byte[]>> taken = new ArrayList<>();
-        for (ConsumerRecord<byte[], byte[]> record : poll()) {
-          if (handled < limit) {
-            taken.add(record);
-            handled++;
-          }
-        }
-        if (!taken.isEmpty()) {
+      while (tally.left() >= batchSize && !out.isBroken(0)) {
+        List<ConsumerRecord<byte[], byte[]>> polled = new ArrayList<>();
+        poll().forEach(polled::add);
+        int taken = tally.take(polled.size());
+        if (taken > 0) {
           onProgress();
-          jobs.run(taken);
+          jobs.run(polled.subList(0, taken));
+          tally.finish();
           onHandled(gapPollingSinceNs != null);
         } else if (metric(ACKNOWLEDGEMENTS) > acknowledgements) {
           onHandled(true);
@@ -95,7 +85,6 @@ final class ShareConsumeRun {
         }
       }
     }
-    return handled;
   }
 
   private void onHandled(boolean amongGaps) {
@@ -117,7 +106,10 @@ final class ShareConsumeRun {
     return extent.idleSeconds == null
         ? MAX_POLL
         : Duration.ofMillis((long) (extent.idleSeconds * 1e3))
-            .minusNanos(idleSinceNs instanceof Long since ? System.nanoTime() - since : 0);
+            .minusNanos(
+                idleSinceNs instanceof Long since
+                    ? Math.min(System.nanoTime() - since, tally.idleNs())
+                    : 0);
   }
 
   private void watch() {
@@ -129,10 +121,14 @@ final class ShareConsumeRun {
         idleSinceNs = System.nanoTime();
       }
     }
-    if (polling && out.isBroken(0)) {
+    if (isOver() && polling) {
       polling = false;
       consumer.wakeup();
     }
+  }
+
+  private boolean isOver() {
+    return tally.left() == 0 || out.isBroken(0);
   }
 
   /// The deadline interrupts this thread. Closing would then log stack traces, and it must not wait
@@ -142,7 +138,7 @@ final class ShareConsumeRun {
     try {
       return consumer.poll(pollTimeout());
     } catch (WakeupException e) {
-      if (!out.isBroken(0)) {
+      if (!isOver()) {
         throw e;
       }
       return List.of();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.CommandRun;
 import io.millrace.cli.client.ClientWarnings;
 import io.millrace.toolkit.Console;
+import io.millrace.toolkit.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,8 +58,9 @@ class IdleTimeoutTest {
     var consumer = new GapConsumer(List.of(0L, 300L, 598L, 599L, 600L));
     var handler = new JobHandler.Print(console, out, record -> printed.add(record.offset()));
 
-    try (var jobs = new JobRunner(console, consumer, handler)) {
-      new ShareConsumeRun(consumer, extent, out).consume(jobs);
+    try (var jobs = new JobRunner(console, consumer, handler, Deadline.current())) {
+      new ShareConsumeRun(consumer, extent, out, new JobTally(Long.MAX_VALUE), Deadline.current())
+          .consume(jobs, 1);
     }
 
     assertThat(printed).containsExactly(0L, 300L, 598L, 599L, 600L);
