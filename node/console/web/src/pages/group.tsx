@@ -1,6 +1,6 @@
 /** Why a group does not go on, since when, and how to move it. */
 import { lag } from './group-table';
-import { QueuePartitions } from './queue';
+import { Failed, QueuePartitions, Waiting } from './queue';
 import { ResetDialog, SkipDialog } from './reset';
 import { Flow } from '../parts/flow';
 import { Say } from '../parts/marks';
@@ -85,6 +85,8 @@ function Details({ id }: { id: string }) {
             <Listing coverage={group.coverage} count={group.partitions.length} none="It has committed no offset yet.">
               {group.kind === 'share' ? <QueuePartitions partitions={group.partitions} /> : <Partitions group={group} stuck={before} />}
             </Listing>
+            <Waiting rows={group.waiting ?? []} />
+            <Failed rows={group.failed ?? []} />
             <h2>Members</h2>
             <Listing coverage={COMPLETE} count={group.members.length} none="No active members.">
               <Members group={group} />

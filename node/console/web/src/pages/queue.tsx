@@ -1,7 +1,8 @@
-/** The partitions of a share group: lag, locks, redeliveries, and the record that holds each window. */
+/** The partitions of a share group: lag, locks, redeliveries, the record that holds each window, and the waiting and failed records. */
+import { Command } from '../parts/copy';
 import { Say } from '../parts/marks';
 import { toRecord } from '../route';
-import type { GroupPartition } from '../server/answers';
+import type { FailedRecords, GroupPartition, WaitingRecords } from '../server/answers';
 import { digits } from '../words/numbers';
 import { plain } from '../words/plain';
 
@@ -46,5 +47,77 @@ export function QueuePartitions({ partitions }: { partitions: GroupPartition[] }
         </tbody>
       </table>
     </div>
+  );
+}
+
+export function Waiting({ rows }: { rows: WaitingRecords[] }) {
+  if (rows.length === 0) return null;
+  return (
+    <>
+      <h2>Waiting for their key</h2>
+      <div class="scroll">
+        <table>
+          <thead>
+            <tr>
+              <th>Partition</th>
+              <th class="n">Waiting</th>
+              <th class="grow">Record that holds up most</th>
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map(({ topic, partition, records, limitReached, offset, blocker }) => (
+              <tr key={`${topic} ${partition}`}>
+                <td class="name-cell">
+                  {plain(topic)} {partition}
+                </td>
+                <td class="n">{digits(records)}</td>
+                <td>
+                  {limitReached && <Say level="warn">Limit reached</Say>}{' '}
+                  {blocker ? <a href={toRecord(topic, `${partition}.${offset}`)}>{plain(blocker)}</a> : '–'}
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </>
+  );
+}
+
+export function Failed({ rows }: { rows: FailedRecords[] }) {
+  const first = rows[0];
+  if (!first) return null;
+  return (
+    <>
+      <h2>Failed records</h2>
+      <p>They were rejected or reached the delivery limit. This command delivers them to the group again:</p>
+      <Command text={first.command} />
+      <div class="scroll">
+        <table>
+          <thead>
+            <tr>
+              <th>Partition</th>
+              <th class="n">Kept</th>
+              <th class="n">Expiring</th>
+              <th class="n">Lost</th>
+              <th class="grow">Offsets</th>
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map((row) => (
+              <tr key={`${row.topic} ${row.partition}`}>
+                <td class="name-cell">
+                  {plain(row.topic)} {row.partition}
+                </td>
+                <td class="n">{digits(row.kept)}</td>
+                <td class="n">{digits(row.expiring)}</td>
+                <td class="n">{digits(row.lost)}</td>
+                <td>{row.first ? <a href={toRecord(row.topic, `${row.partition}.${row.first}`)}>{row.offsets}</a> : '–'}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </>
   );
 }

@@ -241,6 +241,30 @@ export interface Group {
   /** Of its partitions. */
   coverage: Coverage;
   partitions: GroupPartition[];
+  waiting?: WaitingRecords[];
+  failed?: FailedRecords[];
+}
+
+/** Of an ordered share group in one partition. `blocker` describes the record at `offset`, which holds up most. */
+export interface WaitingRecords {
+  topic: string;
+  partition: number;
+  records: number;
+  limitReached: boolean;
+  offset?: string;
+  blocker?: string;
+}
+
+/** Of a share group in one partition. `first` is the offset of the first one that is kept. */
+export interface FailedRecords {
+  topic: string;
+  partition: number;
+  kept: number;
+  expiring: number;
+  lost: number;
+  first?: string;
+  offsets: string;
+  command: string;
 }
 
 export interface Brokers {

@@ -217,7 +217,7 @@ public final class WebConsole implements AutoCloseable {
           session.handle(call);
         });
     GroupWatch watch = new GroupWatch(node, clients, reports, cluster);
-    GroupCalls groups = new GroupCalls(watch);
+    GroupCalls groups = new GroupCalls(watch, topic -> !records.masks().in(topic).key().isNone());
     groups.addTo(routes);
     routes
         .get("clients", new ClientsCall(node))

@@ -2,7 +2,10 @@ package io.millrace.console.group;
 
 import io.millrace.admin.client.CallFailure;
 import io.millrace.admin.group.GroupProgress;
+import io.millrace.admin.report.KeyOrderStatus;
+import io.millrace.admin.report.ShareRetention;
 import io.millrace.admin.text.Redaction;
+import io.millrace.admin.text.ShellCommand;
 import io.millrace.console.call.Call;
 import io.millrace.console.call.Coverage;
 import io.millrace.console.call.Routes;
@@ -14,12 +17,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /// The calls `groups` and `group`: what a visitor may see of them.
-public record GroupCalls(GroupWatch watch) {
+///
+/// @param masksKeys whether the console hides the keys of a topic
+public record GroupCalls(GroupWatch watch, Predicate<String> masksKeys) {
 
   private static final long NOTABLE_MS = 10_000;
   private static final int MOST_ROWS = 1_000;
@@ -43,7 +49,48 @@ public record GroupCalls(GroupWatch watch) {
       Flow flow,
       List<GroupView.Member> members,
       List<GroupView.Place> partitions,
+      List<Waiting> waiting,
+      List<Failed> failed,
       Coverage coverage) {}
+
+  /// The records of an ordered share group that wait for their key in one partition.
+  ///
+  /// @param blocker describes the record at `offset`, which holds up most
+  record Waiting(
+      String topic,
+      int partition,
+      long records,
+      boolean limitReached,
+      @Nullable String offset,
+      @Nullable String blocker) {}
+
+  /// The failed records of a share group in one partition.
+  ///
+  /// @param first the offset of the first one that is kept
+  /// @param command delivers them again
+  record Failed(
+      String topic,
+      int partition,
+      long kept,
+      long expiring,
+      long lost,
+      @Nullable String first,
+      String offsets,
+      String command) {
+    static Failed of(ShareRetention it) {
+      return new Failed(
+          it.topic(),
+          it.partition(),
+          it.failed(),
+          it.failedExpiring(),
+          it.failedLost(),
+          it.failedOffsets().isEmpty()
+              ? null
+              : Long.toString(it.failedOffsets().getFirst().first()),
+          it.describeFailedOffsets(),
+          new ShellCommand("group retry", it.group()).flag("--execute").toString());
+    }
+  }
 
   /// Begins to ask for the groups, and does not wait.
   public void prefetch() {
@@ -167,12 +214,21 @@ public record GroupCalls(GroupWatch watch) {
     }
     GroupView view = seenBy(call.visitor(), known);
     GroupRow row = view.row();
+    List<ShareRetention> retention =
+        row.kind().equals("share") ? watch.shareRetention(id) : List.of();
+    List<Failed> failed =
+        retention == null
+            ? List.of()
+            : retention.stream()
+                .filter(it -> it.failed() + it.failedLost() > 0 && sees(call.visitor(), it.topic()))
+                .map(Failed::of)
+                .toList();
     call.answer(
         new Group(
             row.id(),
             row.state(),
             row.kind(),
-            headline(view),
+            failed.isEmpty() ? headline(view) : row.id() + " has failed records",
             row.reason(),
             row.remedy(),
             row.since(),
@@ -181,10 +237,35 @@ public record GroupCalls(GroupWatch watch) {
             view.history().flow(System.currentTimeMillis(), "records"),
             view.members(),
             view.partitions(),
+            waiting(call.visitor(), view),
+            failed,
             Coverage.visibleTo(call.visitor(), ResourceType.TOPIC)
+                .and(Coverage.failed("The failed records are unknown.").when(retention == null))
                 .and(
                     Coverage.failed("A partition leader does not respond.")
                         .when(!row.complete()))));
+  }
+
+  private List<Waiting> waiting(Visitor visitor, GroupView view) {
+    List<Waiting> rows = new ArrayList<>();
+    for (GroupView.Place place : view.partitions()) {
+      KeyOrderStatus order = place.window() instanceof GroupView.Window it ? it.order() : null;
+      if (order != null && (order.waiting() > 0 || order.limitReached())) {
+        boolean showsKey =
+            visitor.may(AclOperation.READ, ResourceType.TOPIC, place.topic())
+                && !masksKeys.test(place.topic());
+        KeyOrderStatus.Blocker blocker = (showsKey ? order : order.withoutKey()).blocker();
+        rows.add(
+            new Waiting(
+                place.topic(),
+                place.partition(),
+                order.waiting(),
+                order.limitReached(),
+                blocker == null ? null : Long.toString(blocker.offset()),
+                blocker == null ? null : blocker.describe()));
+      }
+    }
+    return rows;
   }
 
   private static String headline(GroupView view) {

@@ -1,6 +1,8 @@
 package io.millrace.console.group;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.millrace.admin.group.GroupProgress;
+import io.millrace.admin.report.KeyOrderStatus;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.console.figures.History;
 import java.util.List;
@@ -55,13 +57,15 @@ record GroupView(
   /// A share group's deliveries in one partition.
   ///
   /// @param holder describes the first unfinished record; null if it has not been delivered
+  /// @param order has a key that the visitor may not be allowed to see
   record Window(
       long locked,
       long backoff,
       long redelivered,
       long deadLetters,
       boolean full,
-      @Nullable String holder) {
+      @Nullable String holder,
+      @JsonIgnore @Nullable KeyOrderStatus order) {
     static @Nullable Window of(@Nullable SharePartitionStatus status) {
       return status == null
           ? null
@@ -71,7 +75,8 @@ record GroupView(
               status.totals().redelivered(),
               status.totals().deadLettered(),
               status.windowFull(),
-              status.startDeliveries() > 0 ? status.describeStart() : null);
+              status.startDeliveries() > 0 ? status.describeStart() : null,
+              status.order());
     }
   }
 }

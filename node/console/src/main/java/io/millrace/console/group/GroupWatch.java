@@ -10,6 +10,7 @@ import io.millrace.admin.health.FeatureCheck;
 import io.millrace.admin.health.Observation;
 import io.millrace.admin.health.Problem;
 import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.admin.report.ShareRetention;
 import io.millrace.admin.text.Counts;
 import io.millrace.admin.topic.LogRange;
 import io.millrace.console.call.Coverage;
@@ -174,6 +175,18 @@ public final class GroupWatch {
               it -> windows.computeIfAbsent(it.group(), _ -> new HashMap<>()).put(it.id(), it));
     }
     return windows;
+  }
+
+  /// Null if a running broker has not reported.
+  @Nullable List<ShareRetention> shareRetention(String group) throws InterruptedException {
+    try {
+      var report = reports.shareRetention(group);
+      return report.coversRunningBrokers()
+          ? report.brokers().values().stream().flatMap(List::stream).toList()
+          : null;
+    } catch (ApiException _) {
+      return null;
+    }
   }
 
   boolean topicExists(String name) {

@@ -9,6 +9,7 @@ import io.millrace.admin.report.AuditTail;
 import io.millrace.admin.report.BrokerReports;
 import io.millrace.admin.report.LedPartition;
 import io.millrace.admin.report.SharePartitionStatus;
+import io.millrace.admin.report.ShareRetention;
 import io.millrace.admin.report.TrafficReport;
 import io.millrace.console.access.NodeRights;
 import io.millrace.security.Caller;
@@ -60,6 +61,12 @@ public class Reports {
         .stream()
         .flatMap(List::stream)
         .toList();
+  }
+
+  public ClusterReport<List<ShareRetention>> shareRetention(String group)
+      throws InterruptedException {
+    var request = new SharePartitionStatus.Request(List.of(group));
+    return await(node.operations().read(NODE, ShareRetention.OPERATION, request));
   }
 
   /// @param positions up to which each broker's file has been read
