@@ -87,15 +87,15 @@ public final class LimitChecks {
             .map(CreatableTopic::name)
             .filter(usage::covers)
             .collect(Collectors.toSet());
+    List<CreatableTopicResult> refused = new ArrayList<>();
     if (names.isEmpty()) {
-      return List.of();
+      return refused;
     }
     var trial = request.duplicate().setValidateOnly(true);
     var results =
         controller
             .replicationControl()
             .createTopics(withoutQuota(context), trial, names, forwarded);
-    List<CreatableTopicResult> refused = new ArrayList<>();
     for (CreatableTopic topic : request.topics()) {
       CreatableTopicResult valid = results.response().topics().find(topic.name());
       if (names.contains(topic.name()) && valid.errorCode() == Errors.NONE.code()) {
