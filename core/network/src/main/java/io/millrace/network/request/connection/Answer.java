@@ -58,6 +58,11 @@ public abstract class Answer {
     return false;
   }
 
+  /// Whether the next request of the same API may start before this response.
+  boolean allowsOverlap() {
+    return false;
+  }
+
   /// The weight of the request in the produce latency.
   protected long producedRecords() {
     return 0;

@@ -48,6 +48,7 @@ final class MessageAnswer extends Answer implements Responder {
   private int sliceBytes;
   private boolean answered;
   private boolean postponed;
+  private boolean allowsOverlap;
 
   /// The heap that [LoopMemory] counts while the response waits for its turn.
   private int queuedBytes;
@@ -78,6 +79,20 @@ final class MessageAnswer extends Answer implements Responder {
   @Override
   boolean isQueued() {
     return offloaded != null && offloaded.isWaiting();
+  }
+
+  /// A request that has left its connection's loop is large or rare, and keeps its successor
+  /// waiting.
+  @Override
+  public void allowOverlap() {
+    if (connection.loop().inLoop()) {
+      allowsOverlap = true;
+    }
+  }
+
+  @Override
+  boolean allowsOverlap() {
+    return allowsOverlap;
   }
 
   @Override

@@ -142,13 +142,17 @@ public final class ResponseQueue {
   /// Whether a request of this API may start before all earlier ones are answered.
   boolean mayStart(short api) {
     Answer last = pending.peekLast();
-    return last == null || (pending.size() < MAX_PENDING && Overlap.mayStart(api, last.api()));
+    return last == null
+        || (pending.size() < MAX_PENDING
+            && (Overlap.mayStart(api, last.api()) || (api == last.api() && last.allowsOverlap())));
   }
 
   /// The same for some API.
   boolean mayStartAny() {
     Answer last = pending.peekLast();
-    return last == null || (pending.size() < MAX_PENDING && Overlap.isPossible(last.api()));
+    return last == null
+        || (pending.size() < MAX_PENDING
+            && (Overlap.isPossible(last.api()) || last.allowsOverlap()));
   }
 
   /// A request has come that cannot start before the last one is answered.

@@ -5,7 +5,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /// Which requests start while earlier ones of their connection wait for their answer. All others
 /// are handled strictly one after the other, as Kafka does, since their effects may depend on the
-/// request before.
+/// request before. A handler can lift that for one request, with `Responder.allowOverlap`.
 public final class Overlap {
 
   /// The ids of the requests that brokers send to coordinators, partitions and the controller. One

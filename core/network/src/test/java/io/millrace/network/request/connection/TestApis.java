@@ -25,6 +25,9 @@ final class TestApis {
   /// Heartbeats not answered yet, in the order in which they started.
   final List<Responder> heartbeats = new ArrayList<>();
 
+  /// How many of the first heartbeats let the next one start.
+  int overlappingHeartbeats;
+
   /// Produce requests not answered yet.
   final List<HeldAnswer> produces = new ArrayList<>();
 
@@ -60,11 +63,18 @@ final class TestApis {
   ApiTable table() {
     return ApiTable.builder()
         .serve(ApiKeys.API_VERSIONS, (_, _, out) -> out.respond(new ApiVersionsResponseData()))
-        .serve(ApiKeys.HEARTBEAT, (_, _, out) -> heartbeats.add(out))
+        .serve(ApiKeys.HEARTBEAT, (_, _, out) -> heartbeat(out))
         .serve(ApiKeys.METADATA, (_, _, out) -> out.respond(metadata()))
         .serveWire(ApiKeys.PRODUCE, this::produce)
         .serveWire(ApiKeys.FETCH, this::fetch)
         .build();
+  }
+
+  private void heartbeat(Responder out) {
+    heartbeats.add(out);
+    if (heartbeats.size() <= overlappingHeartbeats) {
+      out.allowOverlap();
+    }
   }
 
   private MetadataResponseData metadata() {

@@ -101,6 +101,22 @@ class WireConnectionTest {
   }
 
   @Test
+  void onlyARequestOfTheSameApiStartsBehindOneThatAllowsIt() {
+    apis.overlappingHeartbeats = 2;
+    Client client = stage.connect();
+    client.send(heartbeat(1), heartbeat(2), heartbeat(3), heartbeat(4));
+    stage.pass(100);
+    assertThat(apis.heartbeats).hasSize(3);
+    apis.overlappingHeartbeats = 4;
+    client.send(produce(5));
+    apis.heartbeats.reversed().forEach(out -> out.respond(TestApis.beat()));
+    stage.pass(100);
+    assertThat(client.answered()).containsExactly(1, 2, 3);
+    assertThat(apis.heartbeats).hasSize(4);
+    assertThat(apis.produces).isEmpty();
+  }
+
+  @Test
   void eachImageResumesAnEarlyRequestAndKeepsTheOrder() {
     Client client = stage.connect();
     apis.early = 3;

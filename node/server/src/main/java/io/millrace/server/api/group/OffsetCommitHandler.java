@@ -54,6 +54,8 @@ record OffsetCommitHandler(Groups groups) implements ApiHandler<OffsetCommitRequ
                 BufferSupplier.NO_CACHING),
         out,
         response -> answers.merge(response).build().data());
+    // Otherwise asynchronous commits would take a sync each, and delay the heartbeats behind them.
+    out.allowOverlap();
   }
 
   /// The part of the topic that can be committed; null if nothing of it. The rest is answered.
