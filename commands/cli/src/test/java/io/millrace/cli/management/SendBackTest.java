@@ -8,8 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -92,6 +94,35 @@ class SendBackTest {
     send("orders", "--query o:0-9 --again");
     send("orders", "");
     assertThat(written("orders")).hasSize(2_010);
+  }
+
+  @Test
+  void manyLettersShareATransaction() throws Exception {
+    fail("bulk", 30_000);
+    send("bulk", "");
+    assertThat(written("bulk")).hasSize(30_000).doesNotHaveDuplicates();
+    var partition = new TopicPartition("bulk", 0);
+    var ends = node.admin.listOffsets(Map.of(partition, OffsetSpec.latest()));
+    // Each leaves a marker. There are six, unless one takes over a second.
+    assertThat(ends.partitionResult(partition).get().offset() - 30_000).isLessThan(20);
+  }
+
+  @Test
+  void aLetterThatCannotBeSentAbortsNoEarlierStep() throws Exception {
+    fail("parts", 1_200);
+    try (var producer =
+        new KafkaProducer<>(
+            node.connection(), new ByteArraySerializer(), new ByteArraySerializer())) {
+      var letter = new ProducerRecord<byte[], byte[]>("parts.dlq", null);
+      Map.of("topic", "parts", "partition", "0", "group", "g")
+          .forEach(
+              (name, value) -> letter.headers().add("__dlq.errors." + name, value.getBytes(UTF_8)));
+      var _ = producer.send(letter);
+    }
+    CommandRun run = node.run("millrace topic send-back parts.dlq --to parts --execute");
+    assertThat(run.err()).contains("offset 1200 has only headers");
+    send("parts", "--query o:0-1199");
+    assertThat(written("parts")).hasSize(1_200).doesNotHaveDuplicates();
   }
 
   @Test

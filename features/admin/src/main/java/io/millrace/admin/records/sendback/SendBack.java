@@ -8,10 +8,14 @@ import io.millrace.admin.records.read.StoredRecord;
 import io.millrace.admin.records.read.TopicLayout;
 import io.millrace.admin.records.read.TopicReader;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -28,12 +32,15 @@ import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 
 /// Writes dead letters back, each once.
 ///
-/// Every few hundred records are a transaction, together with the offsets that are done. Who begins
-/// again after a stop goes on there. Who begins while another one is at it takes over: the first
-/// one's transaction fails.
+/// A transaction has the records of a few steps, together with the offsets that are done. It waits
+/// for several syncs, so each has twice the steps of the one before, up to a second of work. Who
+/// begins again after a stop goes on there. Who begins while another one is at it takes over: the
+/// first one's transaction fails.
 public final class SendBack {
 
-  private static final int RECORDS = 500;
+  private static final int STEP_OFFSETS = 500;
+  private static final int MAX_STEPS = 64;
+  private static final long TRANSACTION_NANOS = 1_000_000_000L;
 
   /// Asked before the first record goes to a topic.
   @FunctionalInterface
@@ -77,20 +84,11 @@ public final class SendBack {
       reader
           .offsets(plan.ranges().keySet(), OffsetSpec.earliest())
           .forEach((partition, start) -> stored.of(partition).onLogStart(start));
-      long total =
-          plan.ranges().values().stream().mapToLong(range -> range.until() - range.from()).sum();
-      long done = 0;
-      for (TopicReader.Range range : plan.ranges().values()) {
-        long next = stored.next(range.partition(), range.from());
-        done += next - range.from();
-        while (next < range.until()) {
-          progress.tell(done, total);
-          long until = Math.min(range.until(), next + RECORDS);
-          var step = new TopicReader.Range(range.partition(), next, until);
-          transaction(producer, reader, plan, step, stored);
-          done += until - next;
-          next = until;
-        }
+      long total = offsets(plan.ranges().values());
+      var remaining = new ArrayDeque<>(plan.ranges().values());
+      for (int steps = 1; skipDone(remaining, stored); steps = Math.min(2 * steps, MAX_STEPS)) {
+        progress.tell(total - offsets(remaining), total);
+        transaction(producer, reader, plan, remaining, steps, stored);
       }
       progress.tell(total, total);
       return sent;
@@ -124,6 +122,8 @@ public final class SendBack {
             64L << 20,
             "linger.ms",
             5,
+            "batch.size",
+            1 << 17,
             "compression.type",
             "lz4");
     Producer<byte[], byte[]> producer = clients.producer(settings);
@@ -181,41 +181,115 @@ public final class SendBack {
     }
   }
 
+  private static long offsets(Collection<TopicReader.Range> ranges) {
+    return ranges.stream().mapToLong(range -> range.until() - range.from()).sum();
+  }
+
+  /// Drops the leading offsets that are done, and returns whether any are left.
+  private static boolean skipDone(Deque<TopicReader.Range> remaining, SentLetters stored) {
+    while (remaining.poll() instanceof TopicReader.Range range) {
+      long next = stored.next(range.partition(), range.from());
+      if (next < range.until()) {
+        remaining.push(new TopicReader.Range(range.partition(), next, range.until()));
+        return true;
+      }
+    }
+    return false;
+  }
+
   private void transaction(
       Producer<byte[], byte[]> producer,
       TopicReader reader,
       Survey plan,
-      TopicReader.Range step,
+      Deque<TopicReader.Range> remaining,
+      int maxSteps,
       SentLetters stored)
       throws CallFailure, IOException, InterruptedException {
-    List<Long> left = new ArrayList<>();
-    producer.beginTransaction();
-    boolean committed = false;
-    long[] count = {0};
-    try (Originals originals = new Originals(reader, copyCheck)) {
-      reader.readWhole(
-          step,
-          Reach.WHOLE,
-          record -> {
-            if (!letters.include(record)) {
-              if (!record.aborted() && !stored.of(step.partition()).contains(record.offset())) {
-                left.add(record.offset());
+    long deadline = System.nanoTime() + TRANSACTION_NANOS;
+    try (var transaction = new Transaction(producer, reader, plan, stored)) {
+      int steps = 0;
+      do {
+        TopicReader.Range range = remaining.pop();
+        long until = Math.min(range.until(), range.from() + STEP_OFFSETS);
+        remaining.push(new TopicReader.Range(range.partition(), until, range.until()));
+        transaction.send(new TopicReader.Range(range.partition(), range.from(), until));
+      } while (++steps < maxSteps
+          && System.nanoTime() - deadline < 0
+          && skipDone(remaining, stored));
+      transaction.commit();
+    }
+  }
+
+  /// Closing it before its commit aborts it.
+  private final class Transaction implements AutoCloseable {
+    private final Producer<byte[], byte[]> producer;
+    private final TopicReader reader;
+    private final Survey plan;
+    private final SentLetters stored;
+    private final Map<String, Map<TopicPartition, OffsetAndMetadata>> commits = new TreeMap<>();
+    private long records;
+    private long nextOffset;
+    private boolean isCommitted;
+
+    Transaction(
+        Producer<byte[], byte[]> producer, TopicReader reader, Survey plan, SentLetters stored) {
+      this.producer = producer;
+      this.reader = reader;
+      this.plan = plan;
+      this.stored = stored;
+      producer.beginTransaction();
+    }
+
+    /// Some consumers read aborted records. So a letter that cannot be sent does not abort the
+    /// earlier steps: all that precedes it is committed.
+    void send(TopicReader.Range step) throws CallFailure, IOException, InterruptedException {
+      List<Long> left = new ArrayList<>();
+      nextOffset = step.from();
+      try (Originals originals = new Originals(reader, copyCheck)) {
+        reader.readWhole(
+            step,
+            Reach.WHOLE,
+            record -> {
+              if (!letters.include(record)) {
+                if (!record.aborted() && !stored.of(step.partition()).contains(record.offset())) {
+                  left.add(record.offset());
+                }
+              } else if (!stored.excludes(record)) {
+                Origin to = plannedDestination(record, plan);
+                producer.send(copy(originals.resolve(record, to.topic()), to));
+                records++;
               }
-            } else if (!stored.excludes(record)) {
-              Origin to = plannedDestination(record, plan);
-              producer.send(copy(originals.resolve(record, to.topic()), to));
-              count[0]++;
-            }
-          });
+              nextOffset = record.offset() + 1;
+            });
+      } catch (CallFailure | IOException e) {
+        if (!commits.isEmpty()) {
+          markDone(new TopicReader.Range(step.partition(), step.from(), nextOffset), left);
+          commit();
+        }
+        throw e;
+      }
+      markDone(step, left);
+    }
+
+    private void markDone(TopicReader.Range step, List<Long> left) {
       stored
           .add(step, left)
-          .forEach((id, offsets) ->
-              producer.sendOffsetsToTransaction(offsets, groups.computeIfAbsent(id, this::group)));
+          .forEach(
+              (id, offsets) -> commits.computeIfAbsent(id, _ -> new HashMap<>()).putAll(offsets));
+    }
+
+    void commit() {
+      commits.forEach((id, offsets) ->
+          producer.sendOffsetsToTransaction(
+              offsets, groups.computeIfAbsent(id, SendBack.this::group)));
       producer.commitTransaction();
-      committed = true;
-      sent += count[0];
-    } finally {
-      if (!committed) {
+      isCommitted = true;
+      sent += records;
+    }
+
+    @Override
+    public void close() {
+      if (!isCommitted) {
         abort(producer);
       }
     }
