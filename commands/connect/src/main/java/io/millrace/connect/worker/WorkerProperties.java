@@ -66,6 +66,8 @@ public final class WorkerProperties {
     worker.put("offset.storage.partitions", "5");
     worker.put("exactly.once.source.support", "enabled");
     worker.put("producer.max.request.size", String.valueOf(MAX_RECORD_BYTES));
+    // A partition takes five batches per sync. Larger ones would fill the buffer with fewer tables.
+    worker.put("producer.batch.size", String.valueOf(64 << 10));
     // Connect reports a failure only after it has closed the task's producer. After aborting an
     // empty transaction, the producer sleeps until its next metadata refresh, or for 30 s.
     worker.putIfAbsent("producer.metadata.max.age.ms", "3000");
