@@ -134,7 +134,7 @@ final class ConsumeRun {
           probedNs = System.nanoTime();
         }
         if (commits != null) {
-          commits.onWritten(printing.offsets());
+          commits.onWritten(printing.offsets(), records.count());
         }
         boolean joining = commits != null && !commits.hasJoined();
         lastNs = count > 0 || advanced || joining ? System.nanoTime() : lastNs;

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -38,6 +39,9 @@ final class GroupCommits implements ConsumerRebalanceListener {
   /// Limits the last wait for a reader, which may itself be waiting for this process to exit.
   private static final int MAX_DRAIN_WAITS = 8;
 
+  /// A commit waits for a sync, so those of a backlog cover this many records.
+  private static final int BACKLOG_RECORDS = 20_000;
+
   /// Offsets that are safe once the output has been read up to `bytes`.
   private record Checkpoint(Map<TopicPartition, OffsetAndMetadata> offsets, long bytes) {}
 
@@ -48,6 +52,7 @@ final class GroupCommits implements ConsumerRebalanceListener {
   private final Map<TopicPartition, OffsetAndMetadata> uncommitted = new HashMap<>();
   private @Nullable Checkpoint checkpoint;
   private Set<String> initialTopics = Set.of();
+  private int deferredRecords;
   private long readAtNs;
   private boolean checkpointRead;
   private volatile boolean joined;
@@ -159,10 +164,15 @@ final class GroupCommits implements ConsumerRebalanceListener {
   }
 
   /// Commits what is safe by now. Called after each poll, once its records have been flushed.
-  void onWritten(Map<TopicPartition, OffsetAndMetadata> offsets) {
+  ///
+  /// @param polled the number of records in that poll; after a full one, more are waiting
+  void onWritten(Map<TopicPartition, OffsetAndMetadata> offsets, int polled) {
     uncommitted.putAll(offsets);
     if (!out.isPipe()) {
-      finish();
+      deferredRecords += polled;
+      if (polled < ConsumerConfig.DEFAULT_MAX_POLL_RECORDS || deferredRecords >= BACKLOG_RECORDS) {
+        finish();
+      }
       return;
     }
     if (checkpoint == null) {
@@ -180,6 +190,7 @@ final class GroupCommits implements ConsumerRebalanceListener {
 
   /// Commits everything that was written, unless the reader has gone.
   void finish() {
+    deferredRecords = 0;
     checkpoint = null;
     if (!uncommitted.isEmpty() && readerStays()) {
       despiteSignal(() -> commit(Map.copyOf(uncommitted)));

@@ -46,7 +46,7 @@ record ItemWriter(BackupHost host) {
         .thenCompose(_ -> all(items.topics(), topic -> createTopic(topic, false)))
         .thenCompose(_ -> all(items.topics(), this::awaitVisible))
         .thenCompose(_ -> all(byResource(items, false), this::configure))
-        .thenCompose(_ -> all(items.offsets(), offsets::write));
+        .thenCompose(_ -> offsets.write(items.offsets()));
   }
 
   private static <T> CompletableFuture<Void> all(

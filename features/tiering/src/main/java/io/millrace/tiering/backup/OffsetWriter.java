@@ -5,8 +5,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.recovery.BackupItem.Offset;
 import io.millrace.peer.GroupOffsets;
+import io.millrace.tiering.backup.OffsetReader.Group;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -21,20 +25,44 @@ import org.apache.kafka.image.TopicImage;
 /// again. Those records have a later leader epoch, so the end of the saved epoch is the limit. A
 /// topic with another id has only new records.
 record OffsetWriter(BackupHost host) {
-  /// Does nothing if the partition was not restored.
-  CompletableFuture<?> write(Offset saved) {
-    return host.retry(() -> {
-      TopicImage topic = host.image().get().topics().getTopic(saved.partition().topic());
-      if (topic == null || host.partition(saved.partition()) == null) {
-        return completedFuture(null);
+  /// A reset waits for several syncs, so each group gets only one.
+  CompletableFuture<?> write(List<Offset> saved) {
+    return CompletableFuture.allOf(
+        saved.stream()
+            .collect(Collectors.groupingBy(Group::of, LinkedHashMap::new, Collectors.toList()))
+            .entrySet()
+            .stream()
+            .map(group -> host.retry(() -> write(group.getKey(), group.getValue())))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /// Omits the partitions that were not restored.
+  private CompletableFuture<Void> write(Group group, List<Offset> saved) {
+    List<CompletableFuture<GroupOffsets.Entry>> entries = new ArrayList<>();
+    for (Offset offset : saved) {
+      TopicImage topic = host.image().get().topics().getTopic(offset.partition().topic());
+      if (topic != null && host.partition(offset.partition()) != null) {
+        entries.add(entry(offset, topic.id()));
       }
-      CompletableFuture<Long> limit =
-          topic.id().toString().equals(saved.topicId()) ? epochEnd(saved) : completedFuture(0L);
-      return limit
-          .thenCombine(
-              logStart(saved), (end, start) -> Math.max(start, Math.min(end, saved.offset())))
-          .thenCompose(offset -> reset(saved, topic.id(), offset));
-    });
+    }
+    return entries.isEmpty()
+        ? completedFuture(null)
+        : CompletableFuture.allOf(entries.toArray(CompletableFuture<?>[]::new))
+            .thenCompose(
+                _ -> reset(group, entries.stream().map(CompletableFuture::resultNow).toList()));
+  }
+
+  private CompletableFuture<GroupOffsets.Entry> entry(Offset saved, Uuid topicId) {
+    CompletableFuture<Long> limit =
+        topicId.toString().equals(saved.topicId()) ? epochEnd(saved) : completedFuture(0L);
+    return limit
+        .thenCombine(
+            logStart(saved), (end, start) -> Math.max(start, Math.min(end, saved.offset())))
+        .thenApply(offset ->
+            GroupOffsets.Entry.of(
+                new TopicIdPartition(topicId, saved.partition()),
+                offset,
+                offset == saved.offset() ? saved.metadata() : ""));
   }
 
   /// -1 if the log has not reached the epoch.
@@ -56,30 +84,19 @@ record OffsetWriter(BackupHost host) {
         .thenApply(listed -> listed.values().iterator().next().orThrow());
   }
 
-  /// The first lookup creates the offsets topic.
-  private CompletableFuture<Integer> coordinator(Offset saved) {
+  /// The first lookup of a coordinator creates the offsets topic.
+  private CompletableFuture<Void> reset(Group group, List<GroupOffsets.Entry> entries) {
+    String subject = "offsets of group " + group.id();
     return host.send(
-            new FindCoordinatorRequestData().setCoordinatorKeys(List.of(saved.group())),
+            new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group.id())),
             FindCoordinatorResponseData.class)
-        .thenApply(response -> {
-          var result = response.coordinators().getFirst();
-          check(saved.describe(), result.errorCode(), result.errorMessage());
-          return result.nodeId();
-        });
-  }
-
-  private CompletableFuture<Void> reset(Offset saved, Uuid topicId, long offset) {
-    var entry =
-        GroupOffsets.Entry.of(
-            new TopicIdPartition(topicId, saved.partition()),
-            offset,
-            offset == saved.offset() ? saved.metadata() : "");
-    return coordinator(saved)
-        .thenCompose(broker ->
-            host.client()
-                .send(broker, GroupOffsets.reset(saved.group(), saved.share(), List.of(entry))))
+        .thenCompose(response -> {
+          var found = response.coordinators().getFirst();
+          check(subject, found.errorCode(), found.errorMessage());
+          return host.client()
+              .send(found.nodeId(), GroupOffsets.reset(group.id(), group.share(), entries));
+        })
         .thenAccept(response ->
-            GroupOffsets.resetErrors(response)
-                .forEach(it -> check(saved.describe(), it.code(), null)));
+            GroupOffsets.resetErrors(response).forEach(it -> check(subject, it.code(), null)));
   }
 }
