@@ -80,6 +80,8 @@ final class Delivery {
     bytes += record.inputBytes();
     withoutKey += record.key() == null ? 1 : 0;
     sent++;
+    // The callback must not retain the record: each collection would copy all that are in flight.
+    long line = record.line();
     producer.send(
         out,
         (_, thrown) -> {
@@ -87,7 +89,7 @@ final class Delivery {
             acknowledged.incrementAndGet();
           } else if (failure.get() == null) {
             CommandFailure why = warnings.failure("topic " + to, thrown);
-            String message = "line " + record.line() + " was not written: " + why.message();
+            String message = "line " + line + " was not written: " + why.message();
             failure.compareAndSet(
                 null, new CommandFailure(why.exitCode(), message, why.remedy(), thrown));
           }
