@@ -1,6 +1,8 @@
 package io.millrace.cli;
 
 import io.millrace.cli.acl.AclCommands;
+import io.millrace.cli.apply.ApplyCommand;
+import io.millrace.cli.apply.ExportCommand;
 import io.millrace.cli.cdc.CdcCommands;
 import io.millrace.cli.cert.CertCommands;
 import io.millrace.cli.client.ClientOptions;
@@ -72,6 +74,8 @@ final class CommandLines {
           "acl",
           "quota",
           "user",
+          "apply",
+          "export",
           "cert",
           "partition",
           "broker",
@@ -179,6 +183,8 @@ final class CommandLines {
       case "acl" -> AclCommands.commandLine(console);
       case "quota" -> QuotaCommands.commandLine(console);
       case "user" -> UserCommands.commandLine(console);
+      case "apply" -> new ApplyCommand(console);
+      case "export" -> new ExportCommand(console);
       case "cert" -> CertCommands.commandLine(console);
       case "partition" -> OperateCommands.partition(console);
       case "broker" -> OperateCommands.broker(console);

@@ -14,7 +14,7 @@ import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.server.common.MetadataVersion;
 
 /// The cluster's ACLs.
-final class Acls {
+public final class Acls {
   private Acls() {}
 
   static Collection<AclBinding> all(Admin admin) {
@@ -29,7 +29,7 @@ final class Acls {
   }
 
   /// Brokers before 4.4 take a network for an address that no client has: a refusal would be none.
-  private static void requireNetworks(Admin admin) {
+  public static void requireNetworks(Admin admin) {
     FinalizedVersionRange version =
         Failures.await("features", admin.describeFeatures().featureMetadata())
             .finalizedFeatures()

@@ -65,7 +65,7 @@ final class UserRemove extends AdminCommand {
     var management = new ManagementClient(admin, client.timeoutSeconds() * 1_000);
     var request = new CredentialOperations.DisconnectRequest(name, accept.names());
     Review review =
-        !credentials.isEmpty() && Users.isOwn(name, clientConfig)
+        !credentials.isEmpty() && name.equals(Users.own(clientConfig))
             ? UserChange.ofOwnRemoval(name)
             : Review.SAFE;
     if (disconnect) {

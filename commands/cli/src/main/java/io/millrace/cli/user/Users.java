@@ -15,9 +15,10 @@ import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.security.JaasContext;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster's users and their SCRAM credentials.
-final class Users {
+public final class Users {
 
   private Users() {}
 
@@ -29,15 +30,24 @@ final class Users {
     return users;
   }
 
-  /// Whether a client with these properties signs in as this SCRAM user.
-  static boolean isOwn(String name, Map<String, Object> clientConfig) {
+  /// The SCRAM user that a client with these properties signs in as; null if there is none.
+  public static @Nullable String own(Map<String, Object> clientConfig) {
     Map<String, ?> config = new AdminClientConfig(clientConfig).values();
-    return String.valueOf(config.get(AdminClientConfig.SECURITY_PROTOCOL_CONFIG))
-            .toUpperCase(Locale.ROOT)
-            .startsWith("SASL")
-        && String.valueOf(config.get(SaslConfigs.SASL_MECHANISM)).startsWith("SCRAM")
-        && JaasContext.loadClientContext(config).configurationEntries().stream()
-            .anyMatch(it -> name.equals(it.getOptions().get("username")));
+    boolean scram =
+        String.valueOf(config.get(AdminClientConfig.SECURITY_PROTOCOL_CONFIG))
+                .toUpperCase(Locale.ROOT)
+                .startsWith("SASL")
+            && String.valueOf(config.get(SaslConfigs.SASL_MECHANISM)).startsWith("SCRAM");
+    if (!scram) {
+      return null;
+    }
+    var options =
+        JaasContext.loadClientContext(config).configurationEntries().getFirst().getOptions();
+    // A delegation token signs in as its owner.
+    return options.get("username") instanceof String name
+            && !"true".equals(options.get("tokenauth"))
+        ? name
+        : null;
   }
 
   /// Gives a user this password, once for each credential.

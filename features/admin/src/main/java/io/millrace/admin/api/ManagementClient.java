@@ -19,14 +19,25 @@ public record ManagementClient(Admin admin, int timeoutMs) {
 
   /// Runs a read, or plans a change.
   public <Q, R> KafkaFuture<R> read(Operation<Q, R> operation, Q request) {
-    var resource =
-        new ConfigResource(
-            ConfigResource.Type.TOPIC, operation.path() + "?" + ApiJson.write(request));
-    return admin
-        .describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs))
-        .all()
-        .thenApply(all ->
-            ApiJson.readResponse(operation, text(Objects.requireNonNull(all.get(resource)))));
+    return readAll(operation, List.of(request)).getFirst();
+  }
+
+  /// Runs several reads in one request.
+  public <Q, R> List<KafkaFuture<R>> readAll(Operation<Q, R> operation, List<Q> requests) {
+    List<ConfigResource> resources =
+        requests.stream()
+            .map(it ->
+                new ConfigResource(
+                    ConfigResource.Type.TOPIC, operation.path() + "?" + ApiJson.write(it)))
+            .toList();
+    var answers =
+        admin
+            .describeConfigs(resources, new DescribeConfigsOptions().timeoutMs(timeoutMs))
+            .values();
+    return resources.stream()
+        .map(it -> Objects.requireNonNull(answers.get(it)))
+        .map(answer -> answer.thenApply(it -> ApiJson.readResponse(operation, text(it))))
+        .toList();
   }
 
   /// @param id unique to this change, and the same for each retry of it

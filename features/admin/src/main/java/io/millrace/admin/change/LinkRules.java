@@ -23,6 +23,13 @@ import org.apache.kafka.common.config.ConfigResource;
 /// The rules for mirrors, their sources, and side topics. The mirrors of a deleted link count too,
 /// since a new link can adopt them.
 public final class LinkRules implements Rules {
+  private static final String MIRROR = "This is a mirror of link ";
+
+  /// Whether this is the review of a mirror's deletion.
+  public static boolean deletesMirror(Review review) {
+    return review.risks().stream().anyMatch(risk -> risk.detail().startsWith(MIRROR));
+  }
+
   @Override
   public Review review(Change change, Facts facts, Usage usage) {
     if (change instanceof ResetOffsets reset) {
@@ -67,7 +74,7 @@ public final class LinkRules implements Rules {
       return Review.of(
           change.risk(
               Kind.LOSES_RECORDS,
-              "This is a mirror of link "
+              MIRROR
                   + role.link()
                   + ". A failover lacks its records. Unless the source has created the topic again, only a new link copies them."));
     }

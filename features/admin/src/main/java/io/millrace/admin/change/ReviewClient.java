@@ -6,8 +6,11 @@ import io.millrace.admin.change.Change.DeleteTopic;
 import io.millrace.admin.client.Futures;
 import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk.Kind;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -41,6 +44,20 @@ public final class ReviewClient {
   /// Leaves errors such as a missing topic or ACL to the change itself, and reports an unknown
   /// risk.
   public Review review(Change change) {
+    return review(change, request -> management.read(ChangePlan.OPERATION, request));
+  }
+
+  /// The same for several changes of topics or groups, in one request.
+  public List<Review> reviewAll(List<Change> changes) {
+    List<ChangeRequest> requests =
+        changes.stream().map(ChangeRequest::of).filter(it -> !timedOut && fits(it)).toList();
+    var answers = management.readAll(ChangePlan.OPERATION, requests);
+    return changes.stream()
+        .map(change -> review(change, request -> answers.get(requests.indexOf(request))))
+        .toList();
+  }
+
+  private Review review(Change change, Function<ChangeRequest, KafkaFuture<ChangePlan>> broker) {
     ConfigResource.Type type = change.resource().type();
     if (type == ConfigResource.Type.CLIENT_METRICS || type == ConfigResource.Type.BROKER_LOGGER) {
       return Review.SAFE;
@@ -49,7 +66,7 @@ public final class ReviewClient {
       return unknown(change, "an earlier review timed out.");
     }
     try {
-      return fromBroker(change).orElseGet(() -> locally(change));
+      return fromBroker(change, broker).orElseGet(() -> locally(change));
     } catch (UnknownTopicOrPartitionException | GroupIdNotFoundException _) {
       return Review.SAFE;
     } catch (TimeoutException _) {
@@ -69,13 +86,18 @@ public final class ReviewClient {
     return rules.review(change, facts, facts.usage(change));
   }
 
-  private Optional<Review> fromBroker(Change change) {
+  private static boolean fits(ChangeRequest request) {
+    return Utils.utf8(ApiJson.write(request)).length <= MAX_REQUEST_BYTES;
+  }
+
+  private static Optional<Review> fromBroker(
+      Change change, Function<ChangeRequest, KafkaFuture<ChangePlan>> broker) {
     ChangeRequest request = ChangeRequest.of(change);
-    if (Utils.utf8(ApiJson.write(request)).length > MAX_REQUEST_BYTES) {
+    if (!fits(request)) {
       return Optional.empty();
     }
     try {
-      return Optional.of(Futures.get(management.read(ChangePlan.OPERATION, request)).review());
+      return Optional.of(Futures.get(broker.apply(request)).review());
     } catch (InvalidTopicException | TopicAuthorizationException | ResourceNotFoundException _) {
       // Kafka takes the operation's path for a topic name.
       return Optional.empty();

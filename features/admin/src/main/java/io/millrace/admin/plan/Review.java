@@ -13,6 +13,9 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 public record Review(List<String> refusals, List<Risk> risks) {
   public static final Review SAFE = new Review(List.of(), List.of());
 
+  /// Begins the message of a change that lacks only consent.
+  public static final String NEEDS_CONSENT = "The change requires consent.";
+
   /// An error message must fit a protocol string.
   private static final int MAX_RISKS_IN_MESSAGE = 10;
 
@@ -73,8 +76,9 @@ public record Review(List<String> refusals, List<Risk> risks) {
     }
     if (!unaccepted.isEmpty()) {
       throw new PolicyViolationException(
-          "The change requires consent. %s To proceed, repeat it with --accept %s"
+          "%s %s To proceed, repeat it with --accept %s"
               .formatted(
+                  NEEDS_CONSENT,
                   unaccepted.stream()
                       .limit(MAX_RISKS_IN_MESSAGE)
                       .map(Risk::describe)

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -74,6 +74,19 @@ public sealed interface BackupItem {
           .toList();
     }
 
+    public static Acl of(AclBinding acl) {
+      AccessControlEntry entry = acl.entry();
+      ResourcePattern pattern = acl.pattern();
+      return new Acl(
+          entry.principal(),
+          entry.host(),
+          entry.permissionType(),
+          entry.operation(),
+          pattern.resourceType(),
+          pattern.patternType(),
+          pattern.name());
+    }
+
     public AclBinding binding() {
       return new AclBinding(
           new ResourcePattern(resourceType, resource, patternType),
@@ -109,15 +122,19 @@ public sealed interface BackupItem {
       image
           .clientQuotas()
           .entities()
-          .forEach((entity, values) -> {
-            var parts =
-                new TreeMap<>(entity.entries())
-                    .entrySet().stream()
-                        .map(part -> new Entity(part.getKey(), part.getValue()))
-                        .toList();
-            values.quotas().forEach((key, value) -> quotas.add(new Quota(parts, key, value)));
-          });
+          .forEach((entity, values) ->
+              values
+                  .quotas()
+                  .forEach((key, value) -> quotas.add(of(entity.entries(), key, value))));
       return quotas;
+    }
+
+    /// @param names by entity type
+    public static Quota of(
+        Map<String, ? extends @Nullable String> names, String key, double value) {
+      var parts =
+          new TreeSet<>(names.keySet()).stream().map(type -> new Entity(type, names.get(type)));
+      return new Quota(parts.toList(), key, value);
     }
 
     public ClientQuotaEntity quotaEntity() {
@@ -234,6 +251,11 @@ public sealed interface BackupItem {
       implements BackupItem {
     public Topic {
       requirePresent(name, id, settings);
+    }
+
+    /// Whether a setting belongs to the topic's definition. Those of a throttle name broker ids.
+    public static boolean isPortable(String key) {
+      return !key.endsWith(".replication.throttled.replicas");
     }
 
     public boolean isTiered() {

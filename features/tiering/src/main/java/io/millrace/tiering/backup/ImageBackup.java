@@ -69,8 +69,7 @@ record ImageBackup(MetadataImage image, BackupSecrets secrets, Entropy entropy) 
             image
                 .configs()
                 .configMapForResource(new ConfigResource(ConfigResource.Type.TOPIC, topic.name())));
-    // They name broker ids.
-    settings.keySet().removeIf(key -> key.endsWith(".replication.throttled.replicas"));
+    settings.keySet().removeIf(key -> !BackupItem.Topic.isPortable(key));
     int replicas =
         topic.partitions().values().stream()
             .mapToInt(it -> it.replicas.length - it.removingReplicas.length)

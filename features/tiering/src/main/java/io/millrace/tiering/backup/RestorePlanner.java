@@ -6,6 +6,7 @@ import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.recovery.BackupContents;
 import io.millrace.admin.recovery.BackupItem;
+import io.millrace.admin.recovery.ItemState;
 import io.millrace.admin.recovery.RecoveryOperations.RestorePlan;
 import io.millrace.admin.recovery.RecoveryOperations.RestoreRequest;
 import io.millrace.admin.text.Secrets;
@@ -23,23 +24,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.controller.RestoredUsers;
 import org.apache.kafka.image.ClientQuotaImage;
 import org.apache.kafka.image.MetadataImage;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.image.TopicImage;
 
 /// Compares a backup with a cluster. Pure.
 final class RestorePlanner {
-  private enum State {
-    MISSING,
-    EQUAL,
-    DIFFERENT
-  }
-
   private final MetadataImage image;
   private final BackupSecrets secrets;
   private final Function<Change, Review> review;
@@ -70,7 +64,7 @@ final class RestorePlanner {
         // The backups of release 0.7 may have them.
         continue;
       }
-      switch (!inUse && raisesMinIsr(item) ? State.MISSING : stateOf(item)) {
+      switch (!inUse && raisesMinIsr(item) ? ItemState.MISSING : stateOf(item)) {
         case MISSING ->
             absent.add(
                 item instanceof BackupItem.Topic topic
@@ -102,11 +96,11 @@ final class RestorePlanner {
         && Integer.parseInt(current.strip()) < Integer.parseInt(setting.value());
   }
 
-  private State stateOf(BackupItem item) {
+  private ItemState stateOf(BackupItem item) {
     return switch (item) {
       case BackupItem.User user -> {
         var mechanism = ScramMechanism.fromMechanismName(user.mechanism());
-        yield compare(
+        yield ItemState.of(
             image.scram().mechanisms().getOrDefault(mechanism, Map.of()).get(user.name()),
             it ->
                 Arrays.equals(
@@ -114,10 +108,10 @@ final class RestorePlanner {
                     secrets.credential(user).orElse(null)));
       }
       case BackupItem.Revocation revocation ->
-          revocation.table().contains(image, revocation.id()) ? State.EQUAL : State.MISSING;
-      case BackupItem.Acl acl -> acls.contains(acl) ? State.EQUAL : State.MISSING;
+          revocation.table().contains(image, revocation.id()) ? ItemState.EQUAL : ItemState.MISSING;
+      case BackupItem.Acl acl -> acls.contains(acl) ? ItemState.EQUAL : ItemState.MISSING;
       case BackupItem.Quota quota ->
-          compare(
+          ItemState.of(
               image
                   .clientQuotas()
                   .entities()
@@ -126,12 +120,14 @@ final class RestorePlanner {
                   .get(quota.key()),
               it -> it == quota.value());
       case BackupItem.Limit limit ->
-          compare(
-              PrefixLimit.TABLE.get(image, limit.prefix()),
-              it -> BackupItem.Limit.of(limit.prefix(), it).equals(limit));
+          ItemState.compare(
+              limit,
+              PrefixLimit.TABLE.get(image, limit.prefix()) instanceof PrefixLimit it
+                  ? BackupItem.Limit.of(limit.prefix(), it)
+                  : null);
       // A comparison with plain text would let a caller guess a secret.
       case BackupItem.Setting setting ->
-          compare(
+          ItemState.of(
               image
                   .configs()
                   .configMapForResource(new ConfigResource(setting.type(), setting.resource()))
@@ -140,21 +136,14 @@ final class RestorePlanner {
                   (setting.encrypted() || !Secrets.has(setting.key()))
                       && secrets.value(setting).equals(Optional.of(it)));
       case BackupItem.Topic topic ->
-          compare(
-              image.topics().getTopic(topic.name()),
-              it ->
-                  it.partitions().size() == topic.partitions()
-                      && ImageBackup.topic(image, it)
-                          .settings()
-                          .entrySet()
-                          .containsAll(topic.settings().entrySet()));
+          ItemState.compare(
+              topic,
+              image.topics().getTopic(topic.name()) instanceof TopicImage it
+                  ? ImageBackup.topic(image, it)
+                  : null);
       case BackupItem.Offset offset ->
-          compare(offsets.get(offset.describe()), it -> it == offset.offset());
+          ItemState.of(offsets.get(offset.describe()), it -> it == offset.offset());
     };
-  }
-
-  private static <T> State compare(@Nullable T current, Predicate<T> equal) {
-    return current == null ? State.MISSING : equal.test(current) ? State.EQUAL : State.DIFFERENT;
   }
 
   private List<String> refusals(BackupContents missing, boolean hasAuthorizer) {

@@ -36,6 +36,9 @@ class RunbookCoverageTest {
           operate/recovery.md#Corrupt data = RotTest
           operate/recovery.md#Recover an unlisted log = NodeIdentityTest
           operate/recovery.md#Restore the metadata = NodeIdentityTest
+          operate/teams.md#A team applies its own files = TeamsPageTest
+          operate/teams.md#Declare the teams = TeamsPageTest
+          operate/teams.md#Find and remove drift = TeamsPageTest
           operate/tiered-storage.md#Missing keys = MissingKeysTest
           operate/tiered-storage.md#Restore a lost cluster = S3Test
           operate/tiered-storage.md#Test a restore = OwnershipTest

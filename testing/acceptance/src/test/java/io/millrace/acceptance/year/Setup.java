@@ -80,19 +80,41 @@ final class Setup {
     return site.shape.tiered() ? List.of(Applications.ORDERS, Applications.STOCK) : List.of();
   }
 
-  private static void createTopics(Site site) {
+  private static void createTopics(Site site) throws IOException {
+    var files = new StringBuilder();
     for (String topic : Applications.TOPICS) {
       boolean compacted = topic.equals(Applications.STOCK);
       boolean tiered = tieredTopics(site).contains(topic);
       boolean rolling = site.random.nextBoolean() || compacted || tiered;
-      site.primary.run(
-          "topic create %s -p 2 -c min.cleanable.dirty.ratio=0.01%s%s%s",
-          topic,
-          rolling ? " -c segment.ms=5000" : "",
-          compacted ? " -c cleanup.policy=compact" : "",
-          tiered ? " -c remote.storage.enable=true -c local.retention.bytes=1" : "");
+      files.append(
+          """
+          apiVersion: kafka.strimzi.io/v1
+          kind: KafkaTopic
+          metadata: {name: %s}
+          spec:
+            partitions: 2
+            config: {min.cleanable.dirty.ratio: 0.01%s%s%s}
+          ---
+          """
+              .formatted(
+                  topic,
+                  rolling ? ", segment.ms: 5000" : "",
+                  compacted ? ", cleanup.policy: compact" : "",
+                  tiered ? ", remote.storage.enable: true, local.retention.bytes: 1" : ""));
     }
-    site.primary.run("config set group %s share.auto.offset.reset=earliest", Applications.QUEUE);
+    files.append(
+        """
+        apiVersion: millrace.io/v1
+        kind: KafkaGroup
+        metadata: {name: %s}
+        spec: {config: {share.auto.offset.reset: earliest}}
+        """
+            .formatted(Applications.QUEUE));
+    Path file = Files.writeString(site.directory.resolve("topics.yaml"), files);
+    site.primary.run("apply -f %s --execute", file);
+    Wait.until(
+        "the cluster matches its file",
+        () -> site.primary.attempt("apply -f %s --check", file).exitCode() == 0);
     Clients clients = site.applicationClients();
     for (String codec : Writer.CODECS) {
       try (var writer = new Writer(clients, site.ledger, Applications.TOPICS, codec, false)) {
