@@ -203,14 +203,15 @@ class CopyPermissionsTest {
 
   @Test
   void theGroupPageDoesNotNameAHiddenDeadLetterTopic() throws Exception {
-    set(node.admin, "own-d", TOPIC, "salaries");
+    // It does not accept dead letters, so the page reports a failure.
+    node.createTopic("bonuses", 1);
+    set(node.admin, "own-d", TOPIC, "bonuses");
     try (var worker = worker("own-d", "mail")) {
       rejectOne(worker);
-      ManagedNode.await(
-          () -> node.get("group?id=own-d").toString().contains("written to salaries"));
+      ManagedNode.await(() -> node.get("group?id=own-d").toString().contains("written to bonuses"));
       assertThat(node.getAs("eve", "group?id=own-d"))
           .contains("written to [hidden]")
-          .doesNotContain("salaries");
+          .doesNotContain("bonuses");
     }
   }
 
