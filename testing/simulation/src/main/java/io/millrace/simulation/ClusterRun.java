@@ -204,7 +204,7 @@ final class ClusterRun {
     tiered.ifPresent(work -> clients.join(work.clients()));
     this.queue =
         scenario.workloads().contains(Workload.QUEUE)
-            ? Optional.of(new QueueWork(clientMachine, cluster, model))
+            ? Optional.of(new QueueWork(clientMachine, cluster, model, world.seed()))
             : Optional.empty();
     queue.ifPresent(work -> clients.join(List.of(work)));
     if (storms) {

@@ -16,6 +16,7 @@ import io.millrace.simulation.operator.TopicCommands;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
+import io.millrace.simulation.program.Variant;
 import io.millrace.simulation.scenario.Topology;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -83,6 +84,9 @@ record SharedSetUp(Program program, LinkedClusters clusters) {
         clusters
             .sites()
             .forEach(site -> configure(site, client, "share.auto.offset.reset=earliest"));
+        if (client.variant() == Variant.ORDERED) {
+          clusters.sites().forEach(site -> configure(site, client, "share.order=key"));
+        }
       }
     }
     // The last changes have to reach every broker.

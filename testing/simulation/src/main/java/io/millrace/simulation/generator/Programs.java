@@ -269,6 +269,11 @@ public final class Programs {
     if (kind == ClientKind.COPIER && scenario.topology().isActiveActive()) {
       return random.oneIn(3) ? Variant.SIMPLE : Variant.SLOW;
     }
+    if (kind == ClientKind.SHARE_CONSUMER && !scenario.hasDefaultTimers()) {
+      return new Choices(seed, scenario, "order " + topic.name()).oneIn(2)
+          ? Variant.ORDERED
+          : Variant.SIMPLE;
+    }
     if (kind != ClientKind.CONSUMER || scenario.hasDefaultTimers()) {
       return Variant.SIMPLE;
     }

@@ -74,7 +74,7 @@ public record Program(
       return (kind.hasGroup() ? topic.replaceFirst("^(west|north)-", "") : topic)
           + "-"
           + Words.of(kind)
-          + variantAfter("-");
+          + (variant == Variant.ORDERED ? "" : variantAfter("-"));
     }
 
     @Override

@@ -143,11 +143,15 @@ public final class ProgramParser {
     require(
         variant == Variant.SIMPLE
             || variant == Variant.SLOW
+            || variant == Variant.ORDERED
             || kind == ClientKind.CONSUMER
             || scenario().clusters() == 1,
         "with linked clusters, only a consumer or a slow copier can have a variant");
     require(hasTopic(client.topic()), "there is no topic '" + client.topic() + "'");
-    require(!clients.contains(client), "the client is repeated");
+    require(
+        clients.stream()
+            .noneMatch(it -> it.topic().equals(client.topic()) && it.name().equals(client.name())),
+        "the client is repeated");
     clients.add(client);
   }
 

@@ -23,7 +23,9 @@ public enum Variant {
   /// Three members that share all partitions, and leave, freeze and crash.
   CLASSIC_GROUP(ClientKind.CONSUMER, ClientKind.COPIER),
   /// The same with the protocol of KIP-848.
-  CONSUMER_GROUP(ClientKind.CONSUMER, ClientKind.COPIER);
+  CONSUMER_GROUP(ClientKind.CONSUMER, ClientKind.COPIER),
+  /// The group has `share.order=key`.
+  ORDERED(ClientKind.SHARE_CONSUMER);
 
   private final List<ClientKind> kinds;
 

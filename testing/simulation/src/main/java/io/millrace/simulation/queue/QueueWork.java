@@ -25,6 +25,7 @@ import io.millrace.simulation.model.ReadsAgree;
 import io.millrace.simulation.scenario.FaultKind;
 import io.millrace.simulation.scenario.Scenario;
 import io.millrace.simulation.scenario.Topology;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -49,8 +51,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
 
-/// The consumers of the workload `queue`: a share group with `read_committed`. It has dead letters
-/// unless the seed is a multiple of 4.
+/// The consumers of the workload `queue`: a share group with `read_committed`. With an even seed it
+/// has `share.order=key`, and with every fifth it has no dead letters.
 public final class QueueWork implements SimulatedClient {
 
   static final int LOCK_MS = 1_000;
@@ -58,6 +60,8 @@ public final class QueueWork implements SimulatedClient {
   private static final int STATE_PARTITIONS = 2;
 
   final JobsFinishOnce rules;
+  final @Nullable OrderWatch order;
+  private final LongSupplier nanos;
   private final ReadsAgree reads;
 
   private final World machine;
@@ -72,13 +76,15 @@ public final class QueueWork implements SimulatedClient {
   private boolean healed;
   private List<Long> lags = List.of();
 
-  public QueueWork(World machine, SimulatedCluster cluster, Model model) {
+  public QueueWork(World machine, SimulatedCluster cluster, Model model, long seed) {
     this.rules = model.jobs;
+    this.order = seed % 2 == 0 ? new OrderWatch(model) : null;
+    this.nanos = model.nanos;
     this.reads = model.reads(Topology.ORIGIN);
     this.machine = machine;
     this.cluster = cluster;
     this.replicas = model.program.scenario().replicas();
-    this.hasLetters = model.program.seed() % 4 != 0;
+    this.hasLetters = seed % 5 != 4;
     this.client = client("queue-auditor");
     this.coordinator = new CoordinatorLink(client, GROUP);
   }
@@ -118,17 +124,21 @@ public final class QueueWork implements SimulatedClient {
         eventually,
         ShareRequests.configure(
             ConfigResource.Type.TOPIC, LETTERS, "errors.deadletterqueue.group.enable=true"));
+    List<String> settings =
+        new ArrayList<>(
+            List.of(
+                "share.auto.offset.reset=earliest",
+                "share.isolation.level=read_committed",
+                "share.record.lock.duration.ms=" + LOCK_MS,
+                "share.retry.backoff.ms=" + 100 * client.random().nextInt(2),
+                "errors.deadletterqueue.topic.name=" + (hasLetters ? LETTERS : ""),
+                "errors.deadletterqueue.copy.record.enable=true"));
+    if (order != null) {
+      settings.addAll(List.of("share.order=key", "share.retry.schedule=0ms,50ms"));
+    }
     configure(
         eventually,
-        ShareRequests.configure(
-            ConfigResource.Type.GROUP,
-            GROUP,
-            "share.auto.offset.reset=earliest",
-            "share.isolation.level=read_committed",
-            "share.record.lock.duration.ms=" + LOCK_MS,
-            "share.retry.backoff.ms=" + 100 * client.random().nextInt(2),
-            "errors.deadletterqueue.topic.name=" + (hasLetters ? LETTERS : ""),
-            "errors.deadletterqueue.copy.record.enable=true"));
+        ShareRequests.configure(ConfigResource.Type.GROUP, GROUP, settings.toArray(String[]::new)));
     // A broker without these settings would start at the latest offset.
     var group = new ConfigResource(ConfigResource.Type.GROUP, GROUP);
     await(
@@ -187,6 +197,18 @@ public final class QueueWork implements SimulatedClient {
         assembly(broker) == process
             ? new JobsFinishOnce.Served(tick, before[i], epoch(process, i, Integer.MAX_VALUE))
             : new JobsFinishOnce.Served(tick, -1, Integer.MAX_VALUE);
+  }
+
+  OrderWatch.Sent sent() {
+    return new OrderWatch.Sent(
+        nanos.getAsLong(), IntStream.range(0, PARTITIONS).mapToObj(this::newestEpoch).toList());
+  }
+
+  private int newestEpoch(int partition) {
+    return cluster.nodes().stream()
+        .mapToInt(node -> epoch(assembly(node.id()), partition, -1))
+        .max()
+        .orElse(-1);
   }
 
   private @Nullable NodeAssembly assembly(int broker) {

@@ -105,14 +105,22 @@ final class QueueWorker {
                 partition,
                 random.nextInt(held.isEmpty() ? 1 : 0, 12))
             .setShareAcquireMode((byte) random.nextInt(2));
+    OrderWatch order = work.order;
+    if (order != null) {
+      request.setMaxWaitMs(ReadyRecordsMove.WAIT_MS);
+    }
     Map<Delivery, AcknowledgeType> sent = new LinkedHashMap<>();
     for (Delivery delivery : held) {
       AcknowledgeType type = decide(delivery);
       sent.put(delivery, type);
       work.rules.onAcknowledging(delivery, type);
+      if (order != null) {
+        order.onAcknowledging(member, delivery, type);
+      }
       ShareRequests.acknowledge(request, delivery.partition(), delivery.offset(), type);
     }
     IntFunction<JobsFinishOnce.Served> served = work.onRequest(broker);
+    OrderWatch.Sent when = work.sent();
     client
         .broker(broker)
         .send(
@@ -120,7 +128,7 @@ final class QueueWorker {
             request,
             response -> {
               if (response instanceof ShareFetchResponseData data && data.errorCode() == 0) {
-                onResponse(broker, data, sent, served);
+                onResponse(broker, data, sent, served, when);
               } else {
                 sessionEpochs.remove(broker);
                 refresh();
@@ -144,10 +152,15 @@ final class QueueWorker {
       int broker,
       ShareFetchResponseData response,
       Map<Delivery, AcknowledgeType> sent,
-      IntFunction<JobsFinishOnce.Served> served) {
+      IntFunction<JobsFinishOnce.Served> served,
+      OrderWatch.Sent when) {
     List<Delivery> held = ShareRequests.deliveries(response);
     held.forEach(it -> work.onRead(it.partition(), it.offset(), it.value()));
     held.forEach(it -> work.rules.onDelivery(it, served.apply(it.partition())));
+    OrderWatch order = work.order;
+    if (order != null) {
+      held.forEach(it -> order.onDelivery(member, it, when, served.apply(it.partition())));
+    }
     boolean failed = false;
     for (var result : ShareRequests.partitions(response)) {
       failed |= result.errorCode() != 0;
@@ -156,6 +169,8 @@ final class QueueWorker {
           work.rules.onConfirmed(delivery, type, served.apply(delivery.partition()));
           if (type == AcknowledgeType.RENEW) {
             held.add(delivery);
+          } else if (order != null) {
+            order.onConfirmed(member, delivery);
           }
         }
       });

@@ -9,6 +9,7 @@ import java.util.Set;
 final class QueueMutants {
   private static final String WINDOW = "sharing.window.DeliveryWindow";
   private static final String STATE = "sharing.partition.StoredState";
+  private static final String ORDER = "sharing.window.KeyOrder";
   private static final String CALM = "workloads=queue seconds=15 faults=none";
   private static final Set<String> JOBS = Set.of("JobsFinishOnce", "ReadsAgree", "Violation");
 
@@ -16,6 +17,10 @@ final class QueueMutants {
 
   private static Mutant scene(String name, String scene, Edit... edits) {
     return SceneMutants.of("a queue " + name, "QueueScenes." + scene, edits);
+  }
+
+  private static Mutant orderScene(String name, String scene, Edit... edits) {
+    return SceneMutants.of("an ordered queue " + name, "OrderScenes." + scene, edits);
   }
 
   static List<Mutant> all() {
@@ -140,6 +145,32 @@ final class QueueMutants {
                 CALM,
                 in("coordination.share.FailedRecordTable", "replay").isEmpty())
             .caught(4, JOBS),
+        orderScene(
+            "forgets its holds at a second restart",
+            "aLockIsAssumedThroughTwoRestarts",
+            in("coordination.share.ShareHistory", "withHeldKeys").takes("isEmpty", true)),
+        orderScene(
+            "assumes no locks of a former leader",
+            "aLockIsAssumedThroughTwoRestarts",
+            in("sharing.partition.LockHandover", "onLoaded").isEmpty()),
+        orderScene(
+            "gives all keys to one worker",
+            "workersDivideTheReadyKeys",
+            in("sharing.partition.SharePartition", "acquire").misreads("sessions", 1)),
+        orderScene(
+            "frees a key before the commit",
+            "aSuccessorWaitsUntilTheAcknowledgementIsOnDisk",
+            in(ORDER, "onTransition").calls("advance", "awaitCommit")),
+        Mutant.of(
+                "an ordered queue holds no key after a lost lock",
+                CALM,
+                in(ORDER, "onLockLost").isEmpty())
+            .caught(2, Set.of("KeysStayInOrder")),
+        Mutant.of(
+                "an ordered queue wakes no fetch at the commit",
+                CALM,
+                in(STATE, "complete").doesNotCall("onChange"))
+            .caught(2, Set.of("ReadyRecordsMove")),
         Mutant.of(
                 "a queue hashes only a part of its coordinator key",
                 CALM,

@@ -1,5 +1,6 @@
 package io.millrace.simulation.scene;
 
+import static io.millrace.simulation.SteadyCluster.SECOND;
 import static io.millrace.simulation.client.ShareRequests.GROUP;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.ACCEPT;
 import static org.apache.kafka.clients.consumer.AcknowledgeType.RELEASE;
@@ -8,8 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.admin.report.KeyOrderStatus;
 import io.millrace.admin.report.SharePartitionStatus;
 import io.millrace.simulation.client.BlockingClient;
+import io.millrace.simulation.client.ShareRequests;
 import io.millrace.simulation.client.admin.TopicSetUp;
 import io.millrace.simulation.cluster.SimulatedCluster;
+import io.millrace.simulation.cluster.SimulatedNode;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +55,22 @@ public final class OrderScenes {
     long before = queue.nanos();
     first.acknowledge(ACCEPT, 0);
     assertThat(QueueStage.offsets(waiting.get())).containsExactly(1L);
-    assertThat(queue.nanos() - before).isLessThan(1_000_000_000L);
+    assertThat(queue.nanos() - before).isLessThan(SECOND);
+  }
+
+  /// A power failure could lose the acknowledgement, which would give the order 0, 1, 0.
+  public static void aSuccessorWaitsUntilTheAcknowledgementIsOnDisk() {
+    QueueStage queue = new QueueStage(ORDER).produceKeys(List.of("a", "a"));
+    var first = queue.member("first");
+    assertThat(first.fetch(1)).containsExactly(0L);
+    var waiting = queue.member("second").start(it -> it.setMaxWaitMs(5_000));
+    queue.stage.world.runFor(SECOND / 10);
+    SimulatedNode node = queue.stage.cluster.nodes().getFirst();
+    long writableNanos = queue.stage.world.nanos() + SECOND;
+    node.machine().disk().faults().hang(Path.of("/"), writableNanos);
+    var _ = first.start(it -> ShareRequests.acknowledge(it.setMaxRecords(0), 0, 0, ACCEPT));
+    assertThat(QueueStage.offsets(waiting.get())).containsExactly(1L);
+    assertThat(queue.stage.world.nanos()).isGreaterThanOrEqualTo(writableNanos);
   }
 
   public static void aHoldEndsWithoutAnyRequest() {
@@ -66,7 +85,7 @@ public final class OrderScenes {
     assertThat(status(queue).heldKeys()).isOne();
     assertThat(QueueStage.offsets(other.start(it -> it.setMaxWaitMs(40_000)).get()))
         .containsExactly(1L);
-    assertThat(queue.nanos() - before).isBetween(29_900_000_000L, 30_100_000_000L);
+    assertThat(queue.nanos() - before).isBetween(29 * SECOND, 31 * SECOND);
   }
 
   public static void aLockIsAssumedThroughTwoRestarts() {

@@ -5,7 +5,9 @@ import static io.millrace.simulation.program.Step.SECOND;
 import io.millrace.simulation.client.ClientSoftware;
 import io.millrace.simulation.client.CoordinatorLink;
 import io.millrace.simulation.client.ShareRequests;
+import io.millrace.simulation.model.KeysAdvance;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Variant;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.TopicPartition;
@@ -17,8 +19,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// The only member of a share group. It accepts every record of one partition.
 final class ShareReader extends Application {
+  private final KeysAdvance order;
+
   ShareReader(Program.Client client, Context context) {
     super(client, 0, ClientSoftware.NEWEST, context);
+    order = new KeysAdvance(context.explanations(), client);
   }
 
   @Override
@@ -70,7 +75,14 @@ final class ShareReader extends Application {
                   && ShareRequests.partitions(data).stream().allMatch(it -> it.errorCode() == 0)) {
                 List<ShareRequests.Delivery> deliveries = ShareRequests.deliveries(data);
                 deliveries.forEach(it -> history.delivered(client, context.cluster(), it.value()));
-                pause(() -> fetch(epoch + 1, deliveries));
+                if (client.variant() == Variant.ORDERED && !deliveries.isEmpty()) {
+                  order.onResponse(new TopicPartition(topic, kind().input()), deliveries);
+                  // A key advances by one record for each fetch, so pauses would add to its lag.
+                  onProgress();
+                  fetch(epoch + 1, deliveries);
+                } else {
+                  pause(() -> fetch(epoch + 1, deliveries));
+                }
               } else {
                 pause(() -> cluster.awaitTopic(topic, () -> fetch(0, List.of())));
               }
