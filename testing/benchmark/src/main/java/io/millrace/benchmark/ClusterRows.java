@@ -25,6 +25,8 @@ import io.millrace.benchmark.link.Copies;
 import io.millrace.benchmark.link.Mirrors;
 import io.millrace.benchmark.load.SteadyLoad;
 import io.millrace.benchmark.load.Topic;
+import io.millrace.benchmark.queue.OrderedLoad;
+import io.millrace.benchmark.queue.OrderedRestart;
 import io.millrace.benchmark.queue.QueueLoad;
 import io.millrace.benchmark.replicated.Replication;
 import io.millrace.benchmark.replicated.TransactionalOrders;
@@ -172,6 +174,16 @@ final class ClusterRows {
         cluster("queue-failover", each(Outages::queue))
             .titled(
                 "a Java share consumer, 100 records/s: the leader, which is not the active controller, gets SIGKILL"),
+        cluster("ordered-keys", new OrderedLoad(1_000, 40, 50, 0), NO_WARM_UP)
+            .titled("share.order=key on one partition: 1,000 keys, 40 workers, 50 ms a record"),
+        cluster("ordered-poison", new OrderedLoad(1_000, 40, 50, 1), NO_WARM_UP)
+            .titled("as ordered-keys, but 1 % of the records fail and wait for an hour"),
+        cluster("ordered-single", new OrderedLoad(1, 4, 0, 0))
+            .titled("share.order=key: one key, and 4 workers that accept at once"),
+        cluster("ordered-restart", each(OrderedRestart::run), NO_WARM_UP)
+            .withMaxRuns(1)
+            .titled(
+                "share.order=key: the longest pause of a key while three nodes restart in turn"),
         cluster("tier-plugin", Tiering.nodes(1, true), each(Tiering::upload))
             .titled(copy + "both with LocalTieredStorage"),
         cluster("tier-upload", tiered, each(Tiering::upload))
