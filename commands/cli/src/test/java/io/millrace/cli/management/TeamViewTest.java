@@ -13,6 +13,7 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -163,6 +164,29 @@ final class TeamViewTest {
 
     node.commit("org.a.app", "org.a.aged", 0, 3);
     assertThat(json("ann", "group lag org.a.app").get("age_ms").asLong()).isZero();
+  }
+
+  @Test
+  void theKeyThatBlocksAQueueIsShownOnlyToThoseWhoMayRead() throws Exception {
+    node.createTopic("org.a.payments", 1);
+    as(
+        "ann",
+        "config set group org.a.payers share.auto.offset.reset=earliest share.order=key share.retry.schedule=1h");
+    try (var producer =
+        new KafkaProducer<>(
+            node.connection(), new ByteArraySerializer(), new ByteArraySerializer())) {
+      for (int i = 0; i < 3; i++) {
+        var _ =
+            producer.send(
+                new ProducerRecord<>("org.a.payments", Utils.utf8("customer-7"), new byte[1]));
+      }
+    }
+    attempt("ann", "consume org.a.payments --share-group org.a.payers --exec false -n 1");
+
+    assertThat(as("ann", "group describe org.a.payers --json")).contains("customer-7");
+    assertThat(as("eve", "group describe org.a.payers --json"))
+        .contains("blocker")
+        .doesNotContain("customer-7");
   }
 
   @Test

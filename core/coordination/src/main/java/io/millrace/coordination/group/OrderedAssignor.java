@@ -1,6 +1,7 @@
 package io.millrace.coordination.group;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +44,7 @@ final class OrderedAssignor implements GroupShardBridge.ShareAssignor {
   private final Predicate<String> isOrdered;
 
   /// The groups whose latest assignment is known to be from this class.
-  private final Map<Group, Boolean> assigned = new WeakHashMap<>();
+  private final Set<Group> assigned = Collections.newSetFromMap(new WeakHashMap<>());
 
   private boolean ordered;
   private boolean ran;
@@ -67,11 +68,13 @@ final class OrderedAssignor implements GroupShardBridge.ShareAssignor {
     ordered = isOrdered.test(id);
     ran = false;
     CoordinatorResult<T, CoordinatorRecord> result = heartbeat.get();
-    if (!(group instanceof ShareGroup share) || ordered == assigned.containsKey(share)) {
+    if (!(group instanceof ShareGroup share) || ordered == assigned.contains(share)) {
       return result;
     }
-    if (ran) {
-      assigned.compute(share, (_, _) -> ordered ? true : null);
+    if (ran && ordered) {
+      assigned.add(share);
+    } else if (ran) {
+      assigned.remove(share);
     } else if (result.records().isEmpty() && share.assignmentEpoch() >= share.groupEpoch()) {
       return new CoordinatorResult<>(
           List.of(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.metadata.config.Capability;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ class ConfigurationRulesTest {
       Map.of("segment.bytes", "14000", "message.format.version", "2.8-IV1");
 
   private boolean mixedCluster;
+  private Capability lacking;
   private final ConfigurationRules rules =
       new ConfigurationRules(
           new AbstractConfig(
@@ -38,7 +40,8 @@ class ConfigurationRulesTest {
                   "CONTROLLER"),
               false),
           ControllerHost.configSchema(),
-          capability -> Optional.of(capability.name()).filter(_ -> mixedCluster));
+          capability ->
+              Optional.of(capability.name()).filter(_ -> mixedCluster || capability == lacking));
 
   private static Map<String, String> changed(String name, String value) {
     Map<String, String> settings = new TreeMap<>(OLD);
@@ -63,6 +66,21 @@ class ConfigurationRulesTest {
         .isInstanceOf(ConfigException.class);
     assertThatThrownBy(() -> rules.validate(TOPIC, changed("no.such.setting", "1"), OLD))
         .isInstanceOf(InvalidConfigurationException.class);
+  }
+
+  @Test
+  void anOrderOrScheduleThatRelease08WouldIgnoreIsRefusedButCanBeRemoved() {
+    var group = new ConfigResource(ConfigResource.Type.GROUP, "g");
+    Map<String, String> backoff = Map.of("share.retry.backoff.ms", "5");
+    lacking = Capability.ORDERED_QUEUES;
+    rules.validate(group, backoff, Map.of());
+
+    for (var added : List.of(Map.of("share.order", "key"), Map.of("share.retry.schedule", "1h"))) {
+      assertThatThrownBy(() -> rules.validate(group, added, backoff))
+          .hasMessageContaining("ORDERED_QUEUES");
+      rules.validate(group, added, added);
+      rules.validate(group, backoff, added);
+    }
   }
 
   @Test

@@ -193,6 +193,16 @@ class RulesTest {
   }
 
   @Test
+  void endingTheOrderByKeyWeakensAGuarantee() {
+    assertThat(review("configure-group g share.order=key").risks()).isEmpty();
+    assertThat(review("configure-group g share.order=none").risks()).isEmpty();
+    facts.settings.put(Resources.group("g"), Map.of("share.order", "key"));
+
+    assertThat(review("configure-group g share.order=none").toString()).contains("in any order");
+    assertThat(review("configure-group g share.retry.schedule=1s").risks()).isEmpty();
+  }
+
+  @Test
   void deadLettersWithoutPayloadAreARisk() {
     String enable = "configure-group g " + DeadLetterSettings.TOPIC + "=t";
 

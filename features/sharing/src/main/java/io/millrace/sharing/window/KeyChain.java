@@ -2,9 +2,9 @@ package io.millrace.sharing.window;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// The unfinished offsets of one key in ascending order, or one record without a key.
@@ -29,7 +29,7 @@ final class KeyChain {
 
   KeyChain(LogEntry.Key key) {
     this.hash = key.hash();
-    this.prefix = key.prefix() instanceof ByteBuffer bytes ? bytes.array() : null;
+    this.prefix = Utils.toNullableArray(key.prefix());
   }
 
   boolean hasKey() {

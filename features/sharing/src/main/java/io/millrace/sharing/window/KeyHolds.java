@@ -66,7 +66,7 @@ final class KeyHolds {
     for (List<KeyChain> chains : byDeadline.values()) {
       chains.stream().filter(it -> it.held).forEach(it -> heldKeys.set(it.bit()));
     }
-    return freed;
+    return List.copyOf(freed);
   }
 
   long nextDeadlineNanos() {

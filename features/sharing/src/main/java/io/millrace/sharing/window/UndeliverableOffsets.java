@@ -23,8 +23,10 @@ final class UndeliverableOffsets {
       return;
     }
     Map.Entry<Long, Long> previous = lastByFirst.lastEntry();
-    boolean adjacent = previous != null && previous.getValue() == first - 1;
-    lastByFirst.put(previous != null && adjacent ? previous.getKey() : first, offsets.last());
+    if (previous != null && previous.getValue() == first - 1) {
+      first = previous.getKey();
+    }
+    lastByFirst.put(first, offsets.last());
   }
 
   /// The window is in the middle of a change, so they are only queued for [#skipPassed].

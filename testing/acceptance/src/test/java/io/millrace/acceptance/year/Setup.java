@@ -102,14 +102,19 @@ final class Setup {
                   compacted ? ", cleanup.policy: compact" : "",
                   tiered ? ", remote.storage.enable: true, local.retention.bytes: 1" : ""));
     }
+    // After each failure, keys may wait for one lock duration.
+    String order =
+        site.shape.previousRelease()
+            ? ""
+            : ", share.order: key, share.record.lock.duration.ms: 15000";
     files.append(
         """
         apiVersion: millrace.io/v1
         kind: KafkaGroup
         metadata: {name: %s}
-        spec: {config: {share.auto.offset.reset: earliest}}
+        spec: {config: {share.auto.offset.reset: earliest%s}}
         """
-            .formatted(Applications.QUEUE));
+            .formatted(Applications.QUEUE, order));
     Path file = Files.writeString(site.directory.resolve("topics.yaml"), files);
     site.primary.run("apply -f %s --execute", file);
     Wait.until(
