@@ -29,6 +29,7 @@ final class Application {
   }
 
   private final Consumer<String> log;
+  private final Consumer<Throwable> onError;
   private final String name;
   private final Thread thread;
   private final AtomicLong rounds = new AtomicLong();
@@ -38,8 +39,11 @@ final class Application {
   private volatile boolean stopping;
   private boolean interruptible;
 
-  Application(Consumer<String> log, String name, Supplier<Client> clients) {
+  /// @param onError gets each error before the restart
+  Application(
+      Consumer<String> log, String name, Supplier<Client> clients, Consumer<Throwable> onError) {
     this.log = log;
+    this.onError = onError;
     this.name = name;
     thread = Thread.ofPlatform().name(name).daemon().start(() -> run(clients));
   }
@@ -51,6 +55,7 @@ final class Application {
       } catch (RuntimeException | AssertionError e) {
         if (!stopping) {
           failures.incrementAndGet();
+          onError.accept(e);
           log.accept(name + " restarts after " + e);
           LockSupport.parkNanos(PAUSE.toNanos());
         }

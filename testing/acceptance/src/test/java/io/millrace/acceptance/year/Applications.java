@@ -63,15 +63,17 @@ public final class Applications {
     String protocol = pick.apply(List.of("classic", "consumer"));
     write("checkout", clients, List.of(ORDERS, STOCK), true);
     write("tracker", clients, List.of(EVENTS, JOBS), false);
-    readers.add(new Application(log, "billing", () -> new Member(clients, protocol)));
-    readers.add(new Application(log, "sender", () -> new Worker(clients)));
+    readers.add(
+        new Application(
+            log, "billing", () -> new Member(clients, protocol), ledger::onConsumerError));
+    readers.add(new Application(log, "sender", () -> new Worker(clients), ledger::onConsumerError));
   }
 
   private void write(String name, Clients clients, List<String> topics, boolean transactional) {
     String codec = pick.apply(Writer.CODECS);
     writers.add(
         new Application(
-            log, name, () -> new Writer(clients, ledger, topics, codec, transactional)));
+            log, name, () -> new Writer(clients, ledger, topics, codec, transactional), _ -> {}));
   }
 
   /// Waits until each producer has begun and completed two rounds.

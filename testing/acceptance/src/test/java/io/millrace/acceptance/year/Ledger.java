@@ -13,6 +13,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.SerializationException;
+import org.apache.kafka.common.errors.UnknownServerException;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -151,6 +156,24 @@ public final class Ledger {
   /// The cluster has acknowledged that the record's consumer is done with it.
   synchronized void consume(String topic, Entry entry) {
     consumed.computeIfAbsent(topic, _ -> new HashSet<>()).add(entry.id());
+  }
+
+  /// No fault explains an unreadable record, an internal error of a broker, or an exception outside
+  /// Kafka's own. Only the Java client's race with a revocation also throws one of the last kind.
+  synchronized void onConsumerError(Throwable error) {
+    boolean explained =
+        error instanceof KafkaException
+            || String.valueOf(error.getMessage()).startsWith("No current assignment");
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      explained &=
+          !(cause instanceof CorruptRecordException
+              || cause instanceof InvalidRecordException
+              || cause instanceof SerializationException
+              || cause instanceof UnknownServerException);
+    }
+    if (!explained) {
+      violations.add("a consumer failed with " + error);
+    }
   }
 
   /// The records of these topics may be delivered again.

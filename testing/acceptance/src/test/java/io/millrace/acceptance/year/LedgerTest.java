@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.acceptance.harness.Smoke;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 @Smoke
@@ -93,6 +96,17 @@ class LedgerTest {
     ledger.consume(TOPIC, entry);
     ledger.deliver(TOPIC, entry);
     assertThat(ledger.takeViolations()).singleElement().asString().contains("delivered again");
+  }
+
+  @Test
+  void aConsumerMayOnlyFailAsAFaultExplains() {
+    ledger.onConsumerError(new TimeoutException("the broker is down"));
+    assertThat(ledger.takeViolations()).isEmpty();
+
+    ledger.onConsumerError(new AssertionError("a check has failed"));
+    ledger.onConsumerError(new IllegalStateException("Unexpected error code 87 while fetching"));
+    ledger.onConsumerError(new KafkaException("while fetching", new CorruptRecordException("CRC")));
+    assertThat(ledger.takeViolations()).hasSize(3);
   }
 
   private List<String> compare(boolean compacted, Ledger.Entry... read) {
