@@ -21,13 +21,9 @@ record TrashDuty(World world, LogDirectories owner, FolderRemoval removal) imple
   }
 
   @Override
-  public void delete(LogDirectory directory, Path folder, TopicPartition partition, boolean urgent)
+  public void deleteAtOnce(LogDirectory directory, Path folder, TopicPartition partition)
       throws IOException {
-    if (urgent) {
-      removal.removeAtOnce(directory, folder, partition);
-    } else {
-      removal.removeFolder(directory, folder, partition, 0);
-    }
+    removal.removeAtOnce(directory, folder, partition);
   }
 
   @Override

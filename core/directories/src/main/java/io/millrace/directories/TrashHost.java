@@ -13,13 +13,11 @@ public interface TrashHost {
   /// A new name for a `-stray` folder.
   Path newFolder(LogDirectory directory, TopicPartition partition);
 
-  /// Renames a folder so that any start deletes it, and deletes it. Blocks.
-  ///
-  /// @param urgent whether the space must be free on return
-  void delete(LogDirectory directory, Path folder, TopicPartition partition, boolean urgent)
+  /// Renames a folder so that any start deletes it, and frees its space before it returns. Blocks.
+  void deleteAtOnce(LogDirectory directory, Path folder, TopicPartition partition)
       throws IOException;
 
-  /// As [#delete], after a delay in which readers can finish. Blocks.
+  /// As [#deleteAtOnce], but after a delay in which readers can finish. Blocks.
   void deleteLater(LogDirectory directory, Path folder, TopicPartition partition, long delayMs)
       throws IOException;
 

@@ -322,7 +322,7 @@ final class HeadItem {
       item.update(update);
       toSync = log.config().syncsBeforeAck() ? item : null;
     } catch (DiskFullException _) {
-      trash.evict(item);
+      trash.removal.evict(item);
     }
   }
 

@@ -129,10 +129,7 @@ record SavedTails(Trash trash, HostedLog hosted, TopicIdPartition id) {
                 note.partition().equals(id)
                     && (note.cause() == TrashCause.CORRUPTION
                         || note.cause() == TrashCause.UNCLEAN_ELECTION))) {
-      if (item.directory() == hosted.directory() && !item.isLockedByAnother()) {
-        trash.evict(item);
-        released = true;
-      }
+      released |= item.directory() == hosted.directory() && trash.removal.evictUnlessBusy(item);
     }
     return released;
   }

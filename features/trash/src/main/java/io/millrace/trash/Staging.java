@@ -17,9 +17,11 @@ import io.millrace.runtime.Disk;
 import io.millrace.runtime.Invariant;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -33,13 +35,19 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///  EMPTY --link the sources--> LINKED --recover, cut, end transactions, sync--> COMPLETE
 ///  COMPLETE --the topic is created: rename--> ADOPTED --checkpoint, delete the note--> a replica
-///  EMPTY, LINKED, COMPLETE --a failure, a discarded source, or expiry--> deleted
+///  EMPTY, LINKED, COMPLETE --a failure, a discarded source, expiry, or eviction--> deleted
 /// ```
 ///
 /// The state is in the staged folder: its note is `inSync` from COMPLETE on. The sources are only
 /// read and linked, and a log copies a shared file before it changes it ([Disk#open]). A restore
 /// can therefore fail or be interrupted at any point.
 public final class Staging implements DirectoryTrash.StagedLogs {
+
+  /// How long a running restore holds its logs on a full disk after each request.
+  public static final long LEASE_NANOS = 30_000_000_000L;
+
+  /// The same once the topic's creation may be under way. It exceeds the timeouts of those steps.
+  private static final long CREATION_NANOS = 4 * LEASE_NANOS;
 
   /// @param markerEpoch the leader epoch for the markers that end open transactions
   /// @param committed the producers whose open transactions are committed
@@ -51,8 +59,48 @@ public final class Staging implements DirectoryTrash.StagedLogs {
   /// Adopted folders whose offsets are only in their notes, and not in the checkpoints yet.
   private final Map<Path, LogDirectory> adopted = new LinkedHashMap<>();
 
-  Staging(Trash trash) {
+  /// By topic id, the time of a restore's last request. Also the lock of [#abandon].
+  private final Map<Uuid, Long> requestNanos = new HashMap<>();
+
+  private final long startNanos;
+
+  Staging(Trash trash, long startNanos) {
     this.trash = trash;
+    this.startNanos = startNanos;
+  }
+
+  /// Holds the topic's staged logs for another lease. Does not block.
+  public void renew(Uuid topicId) {
+    long nowNanos = trash.world.clock().nanos();
+    synchronized (requestNanos) {
+      requestNanos.values().removeIf(it -> nowNanos - it > CREATION_NANOS);
+      requestNanos.put(topicId, nowNanos);
+    }
+  }
+
+  /// Whether the partition may begin with a staged log, which must then survive a full disk (T9).
+  boolean isAwaited(TopicIdPartition partition) {
+    long nowNanos = trash.world.clock().nanos();
+    Long last;
+    synchronized (requestNanos) {
+      last = requestNanos.get(partition.topicId());
+    }
+    return trash.rules().mayHost(partition)
+        || (trash.rules().isRestoring(partition.topicId())
+            ? nowNanos - Objects.requireNonNullElse(last, startNanos) < CREATION_NANOS
+            : last != null && nowNanos - last < LEASE_NANOS);
+  }
+
+  /// Precedes an eviction, so that a concurrent [#renew] either holds the log or finds it missing.
+  ///
+  /// @return false if it is awaited
+  boolean abandon(TrashItem item) {
+    synchronized (requestNanos) {
+      if (!isAwaited(item.note().partition())) {
+        item.markEvicted();
+      }
+      return item.isEvicted();
+    }
   }
 
   /// Links an item, the live log that continues it, or both, into a new log.
@@ -195,7 +243,9 @@ public final class Staging implements DirectoryTrash.StagedLogs {
 
   /// The logs that wait for this topic.
   public List<TrashItem> staged(Uuid topicId) {
-    return trash.itemsOf(topicId, note -> note.cause() == TrashCause.STAGED);
+    return trash.itemsOf(topicId, note -> note.cause() == TrashCause.STAGED).stream()
+        .filter(item -> !item.isEvicted())
+        .toList();
   }
 
   /// The topics for which logs were staged from any of these items.

@@ -3,16 +3,13 @@ package io.millrace.trash;
 import io.millrace.directories.ClosedLog;
 import io.millrace.directories.DeletionReason;
 import io.millrace.log.LogOpenState;
-import io.millrace.log.PartitionLog;
 import io.millrace.log.budget.UnusedSpace;
 import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
-import io.millrace.log.producer.SnapshotFiles;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Future;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicIdPartition;
@@ -108,13 +104,10 @@ final class StrayLogs {
     try {
       if (trash.rules().moved() instanceof MovedReplicas moved
           && moved.isMoved(new TopicIdPartition(state.topicId(), partition))) {
-        // After a crash, only a recovery finds the last records and their epoch.
-        PartitionLog log =
-            trash.open(folder, SnapshotFiles.showsRemoteRecords(trash.disk, folder, 0), state);
-        log.abandon();
+        ClosedLog log = StrayEnd.read(trash.disk, folder, state);
         // A killed process may have left the records and the topic id in the page cache.
         TrashItem.syncFolder(trash.disk, folder);
-        mark(moved, folder, ClosedLog.of(log, Long.MAX_VALUE), highWatermark, -1);
+        mark(moved, folder, log, highWatermark, -1);
       }
     } catch (IOException e) {
       LOG.warn("{} stays until it is removed by hand: {}", folder, e.getMessage());
@@ -158,19 +151,28 @@ final class StrayLogs {
 
   /// Deletes those that are complete elsewhere, or whose topic was erased or has left the trash.
   void expire(LogDirectory directory) throws IOException {
-    for (Stray stray : ofDeletedTopics(directory, id -> !trash.rules().keepsDeleted(id))) {
-      delete(stray, false);
-    }
     for (Stray stray : strays.values()) {
       if (stray.directory != directory) {
         continue;
       }
-      if (isCompleteElsewhere(stray) && delete(stray, false)) {
-        LOG.info("Deleted {}: the replicas of {} have its records", stray.folder, stray.partition);
+      boolean completeElsewhere = isCompleteElsewhere(stray);
+      if (verdict(stray, completeElsewhere).isDue()) {
+        if (delete(stray, stray.delayMs) && completeElsewhere) {
+          LOG.info(
+              "Deleted {}: the replicas of {} have its records", stray.folder, stray.partition);
+        }
       } else if (!isLeaving(stray) && unsynced.remove(stray.folder)) {
         sync(stray);
       }
     }
+  }
+
+  private Verdict verdict(Stray stray, boolean completeElsewhere) {
+    TrashRules.Deletion deletion = trash.rules().deletion(stray.topicId);
+    // A topic that the history lacks would be recorded as deleted.
+    boolean kept =
+        deletion != TrashRules.Deletion.UNRECORDED && trash.rules().keepsDeleted(stray.topicId);
+    return Verdict.ofStray(deletion, kept, completeElsewhere);
   }
 
   private void sync(Stray stray) throws IOException {
@@ -255,8 +257,11 @@ final class StrayLogs {
   /// @return whether anything was deleted
   boolean evict(LogDirectory directory, long usableBytes) throws IOException {
     boolean deleted = false;
-    for (Stray stray : ofDeletedTopics(directory, _ -> true)) {
-      if (trash.disk.usableBytes(directory.path()) < usableBytes && delete(stray, true)) {
+    for (Stray stray : strays.values()) {
+      if (stray.directory == directory
+          && verdict(stray, false) != Verdict.KEEP
+          && trash.disk.usableBytes(directory.path()) < usableBytes
+          && delete(stray, TrashRemoval.AT_ONCE)) {
         trash.onEvicted(directory, stray.partition);
         deleted = true;
       }
@@ -264,23 +269,12 @@ final class StrayLogs {
     return deleted;
   }
 
-  private List<Stray> ofDeletedTopics(LogDirectory directory, Predicate<Uuid> which) {
-    return strays.values().stream()
-        .filter(it ->
-            it.directory == directory
-                && trash.rules().deletion(it.topicId) != TrashRules.Deletion.UNRECORDED
-                && which.test(it.topicId))
-        .toList();
-  }
-
-  private boolean delete(Stray stray, boolean urgent) throws IOException {
+  private boolean delete(Stray stray, long delayMs) throws IOException {
     confirmations.remove(stray.folder);
     unsynced.remove(stray.folder);
     boolean exists = strays.remove(stray.folder) != null && trash.disk.exists(stray.folder);
-    if (exists && urgent) {
-      trash.host.delete(stray.directory, stray.folder, stray.partition, true);
-    } else if (exists) {
-      trash.host.deleteLater(stray.directory, stray.folder, stray.partition, stray.delayMs);
+    if (exists) {
+      trash.removal.delete(stray.directory, stray.folder, stray.partition, delayMs);
     }
     return exists;
   }

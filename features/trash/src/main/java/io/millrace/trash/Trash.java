@@ -25,8 +25,6 @@ import io.millrace.runtime.World;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,15 +43,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The items of all log directories, their expiry, and their eviction from a full disk.
-/// Thread-safe. Methods that throw [IOException] block.
+/// The items of all log directories. Thread-safe. Methods that throw [IOException] block.
 public final class Trash implements DirectoryTrash {
   private static final Logger LOG = LoggerFactory.getLogger("io.millrace.log.trash.Trash");
-  private static final long RESERVE_BYTES = 2L << 30;
-
-  /// How long a staged log waits for its topic, whatever the retention.
-  private static final long STAGED_MS = 86_400_000;
-
   private static final int MAX_REPORTED_EVICTIONS = 100;
 
   /// An [OffsetCheckpoint] that marks a [TrashCause#CONFLICT] in the data of releases before 0.4.
@@ -71,8 +63,9 @@ public final class Trash implements DirectoryTrash {
   private final Map<Uuid, Set<TrashItem>> byTopic = new LinkedHashMap<>();
   private final ArrayDeque<Eviction> evictions = new ArrayDeque<>();
   private final Map<LogDirectory, Summary> summaries = new LinkedHashMap<>();
-  private final Staging staging = new Staging(this);
-  private final StrayLogs strays = new StrayLogs(this);
+  private final Staging staging;
+  final StrayLogs strays = new StrayLogs(this);
+  final TrashRemoval removal = new TrashRemoval(this);
   private long evictionCount;
   private volatile TrashRules rules = TrashRules.NONE;
   private volatile ClusterTrash cluster = ClusterTrash.NONE;
@@ -82,6 +75,7 @@ public final class Trash implements DirectoryTrash {
     this.world = world;
     this.disk = world.disk();
     this.host = host;
+    this.staging = new Staging(this, world.clock().nanos());
   }
 
   /// @param directories of a running broker
@@ -162,6 +156,10 @@ public final class Trash implements DirectoryTrash {
         : List.of();
   }
 
+  List<TrashItem> itemsIn(LogDirectory directory) {
+    return items(_ -> true).stream().filter(item -> item.directory() == directory).toList();
+  }
+
   private static List<TrashItem> select(Stream<TrashItem> items, Predicate<TrashNote> which) {
     return items.filter(item -> item.directory().isOnline() && which.test(item.note())).toList();
   }
@@ -173,14 +171,7 @@ public final class Trash implements DirectoryTrash {
 
   /// Whether the item only waits for [#maintain] to delete it.
   public boolean isErased(TrashNote note) {
-    Uuid topicId = note.partition().topicId();
-    return note.isErased()
-        || (note.cause().isHead() && note.createdMs() <= rules.missedPurgeMs(topicId))
-        || switch (rules.deletion(topicId)) {
-          case ERASED -> note.cause() != TrashCause.STAGED;
-          case PURGED -> note.cause().isWholeLog();
-          case UNRECORDED, KEPT, BYPASSED -> false;
-        };
+    return removal.verdict(note) == Verdict.ERASE;
   }
 
   /// [TrashRules] may have erased items.
@@ -236,14 +227,18 @@ public final class Trash implements DirectoryTrash {
   private synchronized Summary summary(LogDirectory directory) {
     return summaries.computeIfAbsent(
         directory,
-        _ ->
-            new Summary(
-                evictable(directory).stream().mapToLong(TrashItem::bytes).sum(),
-                items(_ -> true).stream()
-                    .filter(item -> item.directory() == directory)
-                    .mapToLong(
-                        item -> isErased(item.note()) ? Long.MIN_VALUE : item.maintenanceMs())
-                    .reduce(Long.MAX_VALUE, Math::min)));
+        _ -> {
+          long bytes = 0;
+          long maintenanceMs = Long.MAX_VALUE;
+          for (TrashItem item : itemsIn(directory)) {
+            TrashCause cause = item.note().cause();
+            bytes += cause.isPinned() || cause == TrashCause.STAGED ? 0 : item.bytes();
+            maintenanceMs =
+                Math.min(
+                    maintenanceMs, isErased(item.note()) ? Long.MIN_VALUE : item.maintenanceMs());
+          }
+          return new Summary(bytes, maintenanceMs);
+        });
   }
 
   synchronized TrashItem add(LogDirectory directory, Path folder, TrashNote note) {
@@ -311,7 +306,7 @@ public final class Trash implements DirectoryTrash {
     TrashRules.Deletion deletion = rules.deletion(state.topicId());
     if (deletion.isFinal()) {
       // A full disk must not evict other items while this space is still being freed.
-      host.delete(directory, folder, partition, true);
+      removal.delete(directory, folder, partition, TrashRemoval.AT_ONCE);
       return;
     }
     if (rules.retentionMs() == 0) {
@@ -368,21 +363,9 @@ public final class Trash implements DirectoryTrash {
     return taken && disk.exists(item.folder());
   }
 
+  /// For a command, or for the restore or import that has staged the item.
   public void purge(TrashItem item) throws IOException {
-    delete(item, false);
-  }
-
-  private void delete(TrashItem item, boolean urgent) throws IOException {
-    if (take(item)) {
-      host.delete(
-          item.directory(), item.folder(), item.note().partition().topicPartition(), urgent);
-    }
-  }
-
-  void evict(TrashItem item) throws IOException {
-    onEvicted(item.directory(), item.note().partition().topicPartition());
-    item.markEvicted();
-    delete(item, true);
+    removal.delete(item, 0);
   }
 
   synchronized void onEvicted(LogDirectory directory, TopicPartition partition) {
@@ -413,30 +396,18 @@ public final class Trash implements DirectoryTrash {
     return evictionCount;
   }
 
-  private List<TrashItem> evictable(LogDirectory directory) {
-    return items(note -> !note.cause().isPinned() && note.cause() != TrashCause.STAGED).stream()
-        .filter(item -> item.directory() == directory)
-        .sorted(
-            Comparator.comparing((TrashItem item) -> item.note().cause())
-                .thenComparingLong(item -> item.note().createdMs()))
-        .toList();
-  }
-
   @Override
   public Map<Path, UnusedSpace.Entry> folders(LogDirectory directory) {
     Map<Path, UnusedSpace.Entry> folders = new TreeMap<>(strays.folders(directory));
-    for (TrashItem item : items(_ -> true)) {
-      if (item.directory() == directory) {
-        TrashCause cause = item.note().cause();
-        UnusedSpace.Kind kind =
-            cause == TrashCause.MISSED_DELETION
-                ? UnusedSpace.Kind.MISSED_DELETION
-                : cause.isConflict() ? UnusedSpace.Kind.CONFLICT : UnusedSpace.Kind.TRASH;
-        folders.put(
-            item.folder(),
-            new UnusedSpace.Entry(
-                kind, item.note().partition().topic(), item.name(), item.bytes()));
-      }
+    for (TrashItem item : itemsIn(directory)) {
+      TrashCause cause = item.note().cause();
+      UnusedSpace.Kind kind =
+          cause == TrashCause.MISSED_DELETION
+              ? UnusedSpace.Kind.MISSED_DELETION
+              : cause.isConflict() ? UnusedSpace.Kind.CONFLICT : UnusedSpace.Kind.TRASH;
+      folders.put(
+          item.folder(),
+          new UnusedSpace.Entry(kind, item.note().partition().topic(), item.name(), item.bytes()));
     }
     return folders;
   }
@@ -446,96 +417,21 @@ public final class Trash implements DirectoryTrash {
     return summary(directory).reclaimableBytes;
   }
 
-  /// Evicts items until `usableBytes` and a tenth of the volume are free. On a large volume that
-  /// other data has filled, a small trash stays while 2 GiB and its own size are free.
-  ///
-  /// @return whether anything was deleted
   @Override
   public boolean reclaim(LogDirectory directory, long usableBytes) throws IOException {
-    long wanted =
-        Math.max(
-            usableBytes,
-            Math.min(
-                Math.max(RESERVE_BYTES, reclaimableBytes(directory)),
-                disk.totalBytes(directory.path()) / 10));
-    if (disk.usableBytes(directory.path()) >= wanted) {
-      return false;
-    }
-    // These files go first. They may also be further names of the items' segments.
-    boolean deleted = host.deleteDelayed(directory);
-    for (TrashItem item : items(this::isErased)) {
-      if (item.directory() == directory && !item.isLockedByAnother()) {
-        delete(item, true);
-        deleted = true;
-      }
-    }
-    deleted |= strays.evict(directory, wanted);
-    long missingBytes = wanted - disk.usableBytes(directory.path());
-    for (TrashItem item : neededFirst(evictable(directory), missingBytes)) {
-      if (disk.usableBytes(directory.path()) >= wanted) {
-        break;
-      }
-      // The caller may hold another log's guard, which a wait for this item would not release.
-      if (!item.isLockedByAnother()) {
-        evict(item);
-        deleted = true;
-      }
-    }
-    return deleted;
-  }
-
-  /// Keeps the order, but postpones the items that later ones make unnecessary: a small item must
-  /// not be lost on the way to a large one, which frees enough alone.
-  private List<TrashItem> neededFirst(List<TrashItem> items, long missingBytes) {
-    List<Long> sizes = new ArrayList<>();
-    long surplus = -missingBytes;
-    while (sizes.size() < items.size() && surplus < 0) {
-      // An item that was just loaded does not know its size.
-      TrashItem item = items.get(sizes.size());
-      sizes.add(item.bytes() > 0 ? item.bytes() : UnusedSpace.sizeOf(disk, item.folder()));
-      surplus += sizes.getLast();
-    }
-    var needed = new ArrayDeque<TrashItem>();
-    var rest = new ArrayDeque<>(items.subList(sizes.size(), items.size()));
-    for (int i = sizes.size() - 1; i >= 0; i--) {
-      if (sizes.get(i) <= surplus) {
-        surplus -= sizes.get(i);
-        rest.addFirst(items.get(i));
-      } else {
-        needed.addFirst(items.get(i));
-      }
-    }
-    return Stream.concat(needed.stream(), rest.stream()).toList();
+    return removal.reclaim(directory, usableBytes);
   }
 
   /// Evicts, expires and syncs the items of a directory. Called every second. Blocks.
   public void maintain(LogDirectory directory, BooleanSupplier stopped) {
-    long nowMs = world.clock().finalExpiryMs();
-    long oldestMs = nowMs - rules.retentionMs();
+    long oldestMs =
+        world.clock().finalExpiryMs() - Math.min(rules.retentionMs(), Verdict.STAGED_MS);
     try {
       reclaim(directory, 0);
       staging.finishAdoptions(directory);
       strays.expire(directory);
-      if (summary(directory).maintenanceMs >= Math.max(oldestMs, nowMs - STAGED_MS)) {
-        return;
-      }
-      for (TrashItem item : items(_ -> true)) {
-        if (item.directory() != directory || stopped.getAsBoolean()) {
-          continue;
-        }
-        if (isErased(item.note())) {
-          purge(item);
-        } else if (item.note().cause().isPinned()) {
-          item.sync();
-        } else if (item.note().lastRemovalMs()
-            < (item.note().cause() == TrashCause.STAGED ? nowMs - STAGED_MS : oldestMs)) {
-          purge(item);
-        } else {
-          if (item.note().cause().isHead()) {
-            item.expireBefore(oldestMs);
-          }
-          item.sync();
-        }
+      if (summary(directory).maintenanceMs < oldestMs) {
+        removal.expire(directory, stopped);
       }
     } catch (IOException e) {
       host.fail(directory, e);

@@ -2,16 +2,8 @@ package io.millrace.trash;
 
 import io.millrace.runtime.Invariant;
 
-/// The invariants of items. They constrain only this node's own changes: a note is loaded as it is,
-/// and a missing or damaged folder is an operating condition.
-///
-/// 1. An item keeps its partition, and its cause unless it is staged.
-/// 2. The offset that a restore of a head item must reach never decreases.
-/// 3. An item never forgets that it lacks records.
-/// 4. An erased item stays erased.
-/// 5. An item has the time of a removal, by which it expires.
-/// 6. A full disk evicts neither a pinned nor a staged item.
-/// 7. Before a log deletes or rewrites segments, its open head item covers those that it needs.
+/// Asserts the package's invariants T1 to T7. They constrain only this node's own changes: a note
+/// is loaded as it is, and a missing or damaged folder is an operating condition.
 final class TrashInvariants {
   private TrashInvariants() {}
 
@@ -31,7 +23,7 @@ final class TrashInvariants {
   }
 
   static void checkEviction(TrashNote note) {
-    check(!note.cause().isPinned() && note.cause() != TrashCause.STAGED, 6, note);
+    check(!note.cause().isPinned(), 6, note);
   }
 
   /// @param endOffset the segments below it leave the log

@@ -55,6 +55,16 @@ public interface TrashRules {
     return -1;
   }
 
+  /// False only if current metadata has no replica of the partition on this broker.
+  default boolean mayHost(TopicIdPartition partition) {
+    return true;
+  }
+
+  /// Whether a restore has announced that it creates this topic, and has not finished.
+  default boolean isRestoring(Uuid topicId) {
+    return false;
+  }
+
   /// Null if no replica may be deleted for having moved.
   default @Nullable MovedReplicas moved() {
     return null;

@@ -34,8 +34,8 @@ final class TrashItemTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"CONFLICT", "REMOTE_CONFLICT", "MISSED_DELETION", "STAGED"})
-  void pinnedAndStagedItemsCannotBeEvicted(TrashCause cause) throws IOException {
+  @EnumSource(names = {"CONFLICT", "REMOTE_CONFLICT", "MISSED_DELETION"})
+  void pinnedItemsCannotBeEvicted(TrashCause cause) throws IOException {
     assertThatThrownBy(item(note(cause))::markEvicted).hasMessageContaining("invariant 6");
   }
 

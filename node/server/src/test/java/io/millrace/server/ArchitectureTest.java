@@ -121,7 +121,7 @@ class ArchitectureTest {
         .that()
         .resideInAnyPackage(features)
         .and()
-        .haveNameNotMatching(".*[.]trash[.](Trash|Staging|TrashImport|StrayLogs)")
+        .haveNameNotMatching(".*[.]trash[.](Trash|Staging|TrashImport)")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(PartitionLog.class)

@@ -41,6 +41,10 @@ public enum TableRegistry {
   UNCLEAN_ELECTIONS("0.4", BY_OWNER, "trash.feature.UncleanElections"),
   /// The next write removes the rows of deleted topics.
   CLEAN_ELECTIONS("0.8", BY_OWNER, "trash.feature.CleanElections"),
+  /// The next write removes the rows of entries that have expired.
+  PURGED_OFFSETS("0.9", BY_OWNER, "trash.feature.OffsetCopies"),
+  /// A restore removes its rows when it ends, and those of topics that are gone.
+  PENDING_RESTORES("0.9", BY_OWNER, "trash.feature.PendingRestore"),
 
   /// An operator's deletion of a link atomically removes its rows from this table and the next
   /// four.

@@ -78,7 +78,7 @@ final class LocalTrash {
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<Long> committed) {}
 
   /// @param localStarts by partition; null while the staging runs
-  /// @param waiting whether logs wait for their topic
+  /// @param waiting whether all its logs wait for their topic
   record Progress(@Nullable Map<Integer, Long> localStarts, boolean waiting) {}
 
   /// @param items names of folders, and ids of saved offsets
@@ -200,7 +200,8 @@ final class LocalTrash {
                       SavedOffsets.Origin.OPERATOR,
                       state.id(),
                       state.deletedMs(),
-                      all));
+                      all,
+                      0));
         });
   }
 
@@ -299,6 +300,7 @@ final class LocalTrash {
     if (!Topic.isValid(request.target)) {
       throw new InvalidRequestException("Invalid topic name.");
     }
+    trash.staging().renew(targetId);
     Attempt attempt =
         attempts.stream().filter(it -> it.id.equals(request.attempt)).findFirst().orElse(null);
     if (attempt == null) {
@@ -312,8 +314,15 @@ final class LocalTrash {
     }
     return attempt.localStarts.isDone()
         ? attempt.localStarts.thenApply(
-            starts -> new Progress(starts, !trash.staging().staged(targetId).isEmpty()))
+            starts -> new Progress(starts, isWaiting(request, targetId)))
         : CompletableFuture.completedFuture(new Progress(null, true));
+  }
+
+  /// Release 0.8 also asks after the topic's creation, until the last log is adopted.
+  private boolean isWaiting(Stage request, Uuid targetId) {
+    boolean created = broker.quorum().image().topics().getTopic(targetId) != null;
+    return trash.staging().staged(targetId).size()
+        >= (created ? 1 : Math.max(1, request.logs.size()));
   }
 
   private Map<Integer, Long> stageAll(Stage request, Uuid sourceId, Uuid targetId)
@@ -372,7 +381,7 @@ final class LocalTrash {
         .forEach(trash::eraseRemains);
     request.deletions.forEach(id -> history.purge(topicId(id), true));
     request.changes.forEach(id -> history.purge(topicId(id), false));
-    offsets.purge(names);
+    offsets.purge(names.stream().filter(it -> !it.endsWith("-stray")).collect(Collectors.toSet()));
     var synced = CompletableFuture.allOf(history.file.sync(), offsets.file.sync());
     return run(
             writer,
@@ -391,6 +400,15 @@ final class LocalTrash {
               return true;
             })
         .thenCombine(synced, (done, _) -> done);
+  }
+
+  CompletableFuture<Boolean> addCopies(OffsetCopies.Batch batch) {
+    return run(
+            reader,
+            () ->
+                offsets.addCopies(
+                    batch.entries(), id -> OffsetCopies.isPurged(broker.quorum().image(), id)))
+        .thenCompose(synced -> synced.thenApply(_ -> true));
   }
 
   CompletableFuture<Boolean> replaceTopicId(OffsetTrash.NewTopicId request) {

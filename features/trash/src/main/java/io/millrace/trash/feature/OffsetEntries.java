@@ -12,21 +12,30 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /// The saved offsets of one broker, within their limits. An entry never evicts one with a higher
-/// [Origin], so routine commits cannot displace an operator's reset. Not thread-safe.
+/// [Origin], so routine commits cannot displace an operator's reset. Within an origin, the copies
+/// of other brokers' entries go first. Not thread-safe.
 final class OffsetEntries {
   static final int MAX_PER_GROUP_AND_ORIGIN = 20;
 
-  /// @param json only decoded for a survey
+  /// @param json only decoded for a survey or a copy
+  /// @param copy whether another broker has saved it
   record Stored(
-      String id, String subject, Origin origin, int partitions, long timeMs, String json) {
-    static Stored of(SavedOffsets saved) {
+      String id,
+      String subject,
+      Origin origin,
+      int partitions,
+      long timeMs,
+      String json,
+      boolean copy) {
+    static Stored of(SavedOffsets saved, boolean copy) {
       return new Stored(
           saved.id(),
           saved.subject(),
           Objects.requireNonNullElse(saved.origin(), Origin.ADMIN_CLIENT),
           saved.offsets().size(),
           saved.timeMs(),
-          ApiJson.write(saved));
+          ApiJson.write(saved),
+          copy);
     }
 
     static Stored parse(NoteFile.Line line) {
@@ -36,7 +45,8 @@ final class OffsetEntries {
           line.text("origin").isEmpty() ? Origin.ADMIN_CLIENT : Origin.valueOf(line.text("origin")),
           (int) line.number("partitions"),
           line.number("time-ms"),
-          line.text("json"));
+          line.text("json"),
+          line.flag("copy"));
     }
 
     Map<String, ?> fields() {
@@ -52,7 +62,9 @@ final class OffsetEntries {
           "time-ms",
           timeMs,
           "json",
-          json);
+          json,
+          "copy",
+          copy);
     }
 
     SavedOffsets decode() {
@@ -78,27 +90,33 @@ final class OffsetEntries {
   }
 
   /// @return the entries that were evicted for lack of space
-  List<Stored> add(SavedOffsets saved) {
-    Stored added = Stored.of(saved);
+  List<Stored> add(SavedOffsets saved, boolean copy) {
+    Stored added = Stored.of(saved, copy);
     if (added.json.length() > maxCharacters) {
       return List.of(added);
     }
+    int index = entries.size();
+    while (copy && index > 0 && entries.get(index - 1).timeMs > added.timeMs) {
+      index--;
+    }
+    entries.add(index, added);
+    characters += added.json.length();
     List<Stored> series =
         entries.stream()
             .filter(it -> it.origin == added.origin && it.subject.equals(added.subject))
             .toList();
     if (saved.cause() != SavedOffsets.Cause.TOPIC_DELETION
-        && series.size() >= MAX_PER_GROUP_AND_ORIGIN) {
+        && series.size() > MAX_PER_GROUP_AND_ORIGIN) {
       // The first one has the offsets from before the whole series.
       remove(
           Collections.min(
-              series.subList(1, series.size()), Comparator.comparingInt(Stored::partitions)));
+              series.subList(1, series.size() - 1), Comparator.comparingInt(Stored::partitions)));
     }
-    entries.add(added);
-    characters += added.json.length();
     List<Stored> evicted = new ArrayList<>();
     while (characters > maxCharacters) {
-      evicted.add(Collections.min(entries, Comparator.comparing(Stored::origin)));
+      evicted.add(
+          Collections.min(
+              entries, Comparator.comparing(Stored::origin).thenComparing(it -> !it.copy)));
       remove(evicted.getLast());
     }
     return evicted;

@@ -6,9 +6,12 @@ import io.millrace.spi.BrokerContext;
 import io.millrace.trash.feature.OffsetEntries.Stored;
 import io.millrace.trash.feature.SavedOffsets.Origin;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -18,8 +21,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The group offsets that this broker has overwritten or deleted as a coordinator. A monitor that
-/// never blocks.
+/// The group offsets that this broker has overwritten or deleted as a coordinator, and the
+/// [copies][OffsetCopies] of other brokers' entries. A monitor that never blocks.
 ///
 /// The entry of a request is prepared and synced before the request runs, and settled once its
 /// effect is known. A prepared entry is in the file, so a restart lists it. Until then it is not
@@ -29,6 +32,8 @@ final class OffsetTrash {
       LoggerFactory.getLogger("io.millrace.server.feature.trash.OffsetTrash");
 
   private static final long MAX_CHARACTERS = 8 << 20;
+
+  private static final int REMEMBERED_PURGES = 10_000;
 
   /// A deleted topic has returned with another id.
   record NewTopicId(String former, String id) {
@@ -42,7 +47,12 @@ final class OffsetTrash {
   private final World world;
   private final OffsetEntries entries;
   private final Map<String, Stored> prepared = new LinkedHashMap<>();
+
+  /// The ids of the last purges, whose copies may still be under way.
+  private final SequencedSet<String> purged = new LinkedHashSet<>();
+
   final StateFile<?> file;
+  final OffsetCopies copies;
 
   /// Blocks.
   OffsetTrash(BrokerContext broker) {
@@ -50,6 +60,7 @@ final class OffsetTrash {
     this.file = new StateFile<>(broker, ".millrace_trash_offsets", this::content, Stored::fields);
     this.entries =
         new OffsetEntries(MAX_CHARACTERS, file.read().stream().map(Stored::parse).toList());
+    this.copies = new OffsetCopies(broker, this::stored);
   }
 
   private synchronized List<Stored> stored() {
@@ -64,14 +75,33 @@ final class OffsetTrash {
     return stored().stream().map(Stored::decode).toList();
   }
 
-  /// @return see [StateFile#sync]
+  /// @return see [StateFile#sync] and [OffsetCopies#send]
   synchronized CompletableFuture<Void> save(
       SavedOffsets.Cause cause, Origin origin, String subject, List<SavedOffsets.Offset> offsets) {
     if (!isWorthSaving(offsets)) {
       return CompletableFuture.completedFuture(null);
     }
-    add(newEntry(cause, origin, subject, offsets));
-    file.onChange();
+    SavedOffsets entry = newEntry(cause, origin, subject, offsets);
+    add(entry, false);
+    return CompletableFuture.allOf(file.sync(), copies.send(entry));
+  }
+
+  /// Adds the entries of another broker, unless they are known or purged.
+  ///
+  /// @return see [StateFile#sync]
+  CompletableFuture<Void> addCopies(List<SavedOffsets> received, Predicate<String> isPurged) {
+    Set<String> known =
+        stored().stream().map(Stored::id).collect(Collectors.toCollection(HashSet::new));
+    for (SavedOffsets entry : received) {
+      synchronized (this) {
+        if (known.add(entry.id())
+            && !purged.contains(entry.id())
+            && !isPurged.test(entry.id())
+            && isWorthSaving(entry.offsets())) {
+          add(entry, true);
+        }
+      }
+    }
     return file.sync();
   }
 
@@ -86,7 +116,7 @@ final class OffsetTrash {
           if (isWorthSaving(its)) {
             SavedOffsets entry = newEntry(cause, origin, group, its);
             result.add(entry);
-            prepared.put(entry.id(), Stored.of(entry));
+            prepared.put(entry.id(), Stored.of(entry, false));
             file.onChange();
           }
         });
@@ -95,21 +125,25 @@ final class OffsetTrash {
 
   /// Lists prepared entries, with only the offsets that their request has changed.
   ///
-  /// @return see [StateFile#sync]
+  /// @return see [StateFile#sync] and [OffsetCopies#send]
   synchronized CompletableFuture<Void> settle(
       List<SavedOffsets> candidates, Predicate<SavedOffsets.Offset> changed) {
     boolean narrowed = false;
+    List<CompletableFuture<Void>> stored = new ArrayList<>();
     for (SavedOffsets entry : candidates) {
       prepared.remove(entry.id());
       List<SavedOffsets.Offset> offsets = entry.offsets().stream().filter(changed).toList();
       narrowed |= offsets.size() < entry.offsets().size();
       if (isWorthSaving(offsets)) {
-        add(entry.withOffsets(offsets));
+        add(entry.withOffsets(offsets), false);
+        stored.add(copies.send(entry));
       }
-      // The entry may have evicted others.
       file.onChange();
     }
-    return narrowed ? file.sync() : CompletableFuture.completedFuture(null);
+    if (narrowed) {
+      stored.add(file.sync());
+    }
+    return TrashCalls.all(stored.stream());
   }
 
   private static boolean isWorthSaving(List<SavedOffsets.Offset> offsets) {
@@ -124,21 +158,23 @@ final class OffsetTrash {
         origin,
         subject,
         world.clock().wallMs(),
-        offsets);
+        offsets,
+        0);
   }
 
-  private void add(SavedOffsets entry) {
+  private void add(SavedOffsets entry, boolean copy) {
+    file.onChange();
     entries
-        .add(entry)
+        .add(entry, copy)
         .forEach(it ->
             LOG.warn("The trash of group offsets is full: entry {} leaves it early", it.id()));
   }
 
   void replaceTopicId(NewTopicId change) {
     Map<String, Stored> changed =
-        all().stream()
-            .filter(change::appliesTo)
-            .map(it -> Stored.of(it.withTopicId(change.former, change.id)))
+        stored().stream()
+            .filter(it -> it.json().contains(change.former) && change.appliesTo(it.decode()))
+            .map(it -> Stored.of(it.decode().withTopicId(change.former, change.id), it.copy()))
             .collect(Collectors.toMap(Stored::id, it -> it, (first, _) -> first));
     synchronized (this) {
       entries.replace(changed);
@@ -146,7 +182,11 @@ final class OffsetTrash {
     }
   }
 
-  void purge(Set<String> ids) {
+  synchronized void purge(Set<String> ids) {
+    purged.addAll(ids);
+    while (purged.size() > REMEMBERED_PURGES) {
+      purged.removeFirst();
+    }
     remove(it -> ids.contains(it.id()));
   }
 

@@ -79,7 +79,9 @@ record PurgeHandler(
                       "Their copies stay until they are back. Entries of this topic that only they have may then be deleted too.";
                   case HEAD ->
                       "When they are back, they delete their copies of all trims and cleanups of this topic.";
-                  case TAIL, OFFSETS -> "Purge again when they are back.";
+                  case TAIL -> "Purge again when they are back.";
+                  case OFFSETS ->
+                      "Their copies stay until they are back. Entries that only they have are not purged.";
                 });
     return Review.of(survey.isComplete() ? risk : risk.requiringConsent());
   }

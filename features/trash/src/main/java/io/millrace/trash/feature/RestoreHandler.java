@@ -1,6 +1,7 @@
 package io.millrace.trash.feature;
 
 import io.millrace.admin.api.RequestParser;
+import io.millrace.admin.plan.Review;
 import io.millrace.admin.plan.Risk;
 import io.millrace.admin.trash.TrashEntry;
 import io.millrace.admin.trash.TrashOperations.Restore;
@@ -9,6 +10,7 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.controller.OutdatedSettings;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.spi.BrokerContext;
+import io.millrace.spi.MetadataRows;
 import io.millrace.spi.management.ChangeHandler;
 import io.millrace.spi.management.OperationContext;
 import io.millrace.trash.RemoteTrash;
@@ -27,6 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -40,7 +43,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param running the topics and groups whose entries are being restored or purged; thread-safe
 record RestoreHandler(
-    BrokerContext broker, TrashCalls calls, ShareStartRestore shares, Set<String> running)
+    BrokerContext broker,
+    TrashCalls calls,
+    MetadataRows rows,
+    ShareStartRestore shares,
+    Set<String> running)
     implements ChangeHandler<Restore, RestorePlan> {
 
   @Override
@@ -90,6 +97,11 @@ record RestoreHandler(
     if (!context.may(AclOperation.CREATE, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
       context.require(AclOperation.CREATE, ResourceType.TOPIC, target);
     }
+    if (PendingRestore.find(broker.quorum().image(), target, found)
+        instanceof PendingRestore pending) {
+      return CompletableFuture.completedFuture(
+          planCompletion(context, survey, found, target, pending));
+    }
     Map<String, String> settings = TopicRestore.settings(found);
     for (String setting : request.config()) {
       String[] parts = setting.split("=", 2);
@@ -108,7 +120,34 @@ record RestoreHandler(
         });
   }
 
-  /// Only one broker has a group's offsets, and the new topic cannot get them later.
+  private static RestorePlan planCompletion(
+      OperationContext context,
+      Survey survey,
+      Survey.Found found,
+      String target,
+      PendingRestore pending) {
+    List<SavedOffsets.Offset> offsets =
+        TopicRestore.offsets(survey, found, pending.ends().size()).stream()
+            .filter(it -> context.may(AclOperation.READ, ResourceType.GROUP, it.group()))
+            .toList();
+    return new RestorePlan(
+        found.entry(),
+        target,
+        List.of(),
+        Map.of(),
+        offsets.stream().map(SavedOffsets.Offset::group).distinct().sorted().toList(),
+        List.of(
+            "An interrupted restore has created the topic with its records and settings. This one completes it."),
+        offsets.stream().anyMatch(SavedOffsets.Offset::share)
+            ? Review.of(
+                Risk.of(
+                    Risk.Kind.LOSES_OFFSETS,
+                    found.entry().resource(),
+                    "Replaces the start offsets that the share groups have in the new topic, which go to the trash."))
+            : Review.SAFE);
+  }
+
+  /// All brokers with a group's offsets may have failed, and the new topic cannot get them later.
   private static void requireOffsets(boolean available) {
     if (!available) {
       throw new PolicyViolationException(
@@ -247,6 +286,17 @@ record RestoreHandler(
       Survey.Found found,
       RestorePlan plan,
       List<Integer> failures) {
+    MetadataImage image = broker.quorum().image();
+    if (PendingRestore.find(image, plan.target(), found) instanceof PendingRestore pending) {
+      Uuid topicId = image.topics().getTopic(plan.target()).id();
+      return new RestoreCompletion(
+              broker, calls, rows, shares, survey, found, pending, plan.target(), topicId)
+          .resume(plan);
+    }
+    if (plan.partitions().isEmpty()) {
+      throw new PolicyViolationException(
+          "The interrupted restore has ended since the plan, or its topic was deleted.");
+    }
     Set<Integer> unusable =
         failures.stream()
             .filter(id -> Collections.frequency(failures, id) > 1)
@@ -258,7 +308,7 @@ record RestoreHandler(
               .review()
               .requireAccepted(unusable.isEmpty() ? plan.review().requiredConsent() : List.of());
           requireOffsets(restore.groups().containsAll(plan.groups()));
-          return new RestoreRun(broker, calls, shares, survey, restore, plan).run();
+          return new RestoreRun(broker, calls, rows, shares, survey, restore, plan).run();
         })
         .thenCompose(outcome ->
             switch (outcome) {

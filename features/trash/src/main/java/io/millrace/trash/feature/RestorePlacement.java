@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.ToIntFunction;
+import org.apache.kafka.image.ClusterImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 
 /// The replicas of a restored topic. Pure.
@@ -21,6 +23,10 @@ record RestorePlacement(List<List<Integer>> replicas, int initialReplicas, List<
     static Broker of(BrokerRegistration broker) {
       return new Broker(
           broker.id(), broker.rack().orElse(""), broker.fenced(), !broker.hasUncordonedDirs());
+    }
+
+    static List<Broker> all(ClusterImage cluster) {
+      return new TreeMap<>(cluster.brokers()).values().stream().map(Broker::of).toList();
     }
   }
 

@@ -2,12 +2,12 @@ package io.millrace.trash.feature;
 
 import io.millrace.admin.text.Redaction;
 import io.millrace.admin.trash.TrashOperations;
-import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.controller.TopicOrigin;
 import io.millrace.network.request.ErrorResponses;
 import io.millrace.runtime.Invariant;
 import io.millrace.spi.BrokerContext;
+import io.millrace.spi.MetadataRows;
 import io.millrace.spi.management.KafkaResponses;
 import io.millrace.spi.management.OperationDispatcher;
 import io.millrace.trash.RemoteTrash;
@@ -16,21 +16,19 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
-import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,18 +36,16 @@ import org.slf4j.LoggerFactory;
 /// Executes one [TopicRestore]. Each state names the step that runs next.
 ///
 /// ```
-///  VALIDATE --> STAGE --> CopyRemote --> VERIFY --> WRITE_OFFSETS --> CREATE
-///  CREATE --> ADD_REPLICAS --> AWAIT_ADOPTION --> START_SHARES --> UPDATE_GROUP_ENTRIES
-///  UPDATE_GROUP_ENTRIES --> DISCARD_SOURCE --> Restored
+///  VALIDATE --> STAGE --> CopyRemote --> RECORD --> VERIFY --> WRITE_OFFSETS --> CREATE
+///  CREATE --> COMPLETE, see RestoreCompletion --> Restored
 ///
 ///  STAGE to WRITE_OFFSETS --a failure-------------------> Abandon --delete staged logs--> Failed
 ///  CREATE                 --another topic has the name--> Abandon
 ///  any state              --any other failure-----------> Failed
 /// ```
 ///
-/// 1. Clients see nothing before CREATE.
-/// 2. Staged logs are deleted only if the topic certainly was not created. Otherwise they expire.
-/// 3. Only DISCARD_SOURCE changes the entry, after the brokers have opened the new logs.
+/// Clients see nothing before CREATE. Staged logs are deleted only if the topic certainly was not
+/// created (T9).
 final class RestoreRun {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreRun.class);
 
@@ -58,14 +54,11 @@ final class RestoreRun {
   private enum Step implements State {
     VALIDATE,
     STAGE,
+    RECORD,
     VERIFY,
     WRITE_OFFSETS,
     CREATE,
-    ADD_REPLICAS,
-    AWAIT_ADOPTION,
-    START_SHARES,
-    UPDATE_GROUP_ENTRIES,
-    DISCARD_SOURCE
+    COMPLETE
   }
 
   /// @param localStarts see [StagedLogs.Complete]
@@ -82,6 +75,7 @@ final class RestoreRun {
 
   private final BrokerContext broker;
   private final TrashCalls calls;
+  private final MetadataRows rows;
   private final ShareStartRestore shares;
   private final Survey survey;
   private final TopicRestore restore;
@@ -94,10 +88,12 @@ final class RestoreRun {
   private final int initialReplicas;
 
   private final StagedLogs staged;
+  private final PendingRestore pending;
 
   RestoreRun(
       BrokerContext broker,
       TrashCalls calls,
+      MetadataRows rows,
       ShareStartRestore shares,
       Survey survey,
       TopicRestore restore,
@@ -105,6 +101,7 @@ final class RestoreRun {
     Invariant.check(restore.groups().containsAll(plan.groups()), "each planned group has offsets");
     this.broker = broker;
     this.calls = calls;
+    this.rows = rows;
     this.shares = shares;
     this.survey = survey;
     this.restore = restore;
@@ -127,6 +124,24 @@ final class RestoreRun {
             replicas,
             attempt,
             topicId);
+    Survey.Found source = restore.source();
+    this.pending =
+        new PendingRestore(
+            source.entry().id(),
+            source.topicId(),
+            source.part(),
+            source.copies().stream().mapToLong(LogCopy::createdMs).min().orElse(0),
+            source.copies().stream().mapToLong(LogCopy::createdMs).max().orElse(0),
+            broker.world().clock().wallMs(),
+            replicas.stream().mapToInt(List::size).max().orElse(0),
+            restore.replacesDeletedTopic() && !restore.keepsId(),
+            replacesItems() && source.copies().stream().noneMatch(restore::omitsEarlierRecordsOf),
+            restore.partitions().stream().map(PartitionSource::end).toList());
+  }
+
+  /// An entry that was restored only in part stays, so that the restore can be repeated.
+  private boolean replacesItems() {
+    return !restore.keepsEntry() && new HashSet<>(plan.groups()).containsAll(restore.groups());
   }
 
   CompletableFuture<Outcome> run() {
@@ -147,20 +162,18 @@ final class RestoreRun {
   private CompletableFuture<State> execute(State state) {
     return switch (state) {
       case Step.VALIDATE -> then(createTopic(true), Step.STAGE);
-      case Step.STAGE -> staged.stage().thenApply(RestoreRun::afterStaging);
-      case CopyRemote(var localStarts) -> then(copyRemote(localStarts), Step.VERIFY);
+      case Step.STAGE -> staged.holdDuring(staged.stage()).thenApply(RestoreRun::afterStaging);
+      case CopyRemote(var localStarts) ->
+          then(staged.holdDuring(copyRemote(localStarts)), Step.RECORD);
+      case Step.RECORD -> then(record(), Step.VERIFY);
       case Step.VERIFY ->
           then(staged.requirePresent().thenCompose(_ -> createTopic(true)), Step.WRITE_OFFSETS);
       case Step.WRITE_OFFSETS ->
           then(
               calls.write(offsets().stream().filter(it -> !it.share()).toList(), false),
               Step.CREATE);
-      case Step.CREATE -> then(createTopic(false), Step.ADD_REPLICAS);
-      case Step.ADD_REPLICAS -> then(addReplicas(), Step.AWAIT_ADOPTION);
-      case Step.AWAIT_ADOPTION -> then(staged.awaitAdoption(), Step.START_SHARES);
-      case Step.START_SHARES -> then(shares.restore(offsets()), Step.UPDATE_GROUP_ENTRIES);
-      case Step.UPDATE_GROUP_ENTRIES -> then(updateGroupEntries(), Step.DISCARD_SOURCE);
-      case Step.DISCARD_SOURCE -> then(discardSource(), new Restored());
+      case Step.CREATE -> then(createTopic(false), Step.COMPLETE);
+      case Step.COMPLETE -> then(complete(), new Restored());
       case Abandon(Failed failure) -> then(discardStaged(), failure);
       case Outcome _ -> CompletableFuture.completedFuture(state);
     };
@@ -180,16 +193,10 @@ final class RestoreRun {
   private State afterFailure(State state, Throwable cause) {
     var failed = new Failed(Set.of(), cause);
     return switch (state) {
-      case Step.STAGE, Step.VERIFY, Step.WRITE_OFFSETS -> new Abandon(failed);
+      case Step.STAGE, Step.RECORD, Step.VERIFY, Step.WRITE_OFFSETS -> new Abandon(failed);
       case CopyRemote _ -> new Abandon(failed);
       case Step.CREATE -> isNameTaken(cause) ? new Abandon(failed) : failed;
-      case Step.VALIDATE,
-          Step.ADD_REPLICAS,
-          Step.AWAIT_ADOPTION,
-          Step.START_SHARES,
-          Step.UPDATE_GROUP_ENTRIES,
-          Step.DISCARD_SOURCE ->
-          failed;
+      case Step.VALIDATE, Step.COMPLETE -> failed;
       case Abandon(Failed first) -> first;
       case Outcome _ -> state;
     };
@@ -202,6 +209,12 @@ final class RestoreRun {
         && !restore.keepsId()
         && broker.quorum().image().topics().getTopic(restore.target()) instanceof TopicImage other
         && !other.id().equals(topicId);
+  }
+
+  private CompletableFuture<Void> record() {
+    MetadataImage image = broker.quorum().image();
+    var _ = rows.write(PendingRestore.removeAbandoned(image, pending.timeMs(), topicId));
+    return rows.write(pending.put(image, topicId));
   }
 
   private CompletableFuture<Void> discardStaged() {
@@ -242,22 +255,8 @@ final class RestoreRun {
                         String.valueOf(ErrorResponses.unwrap(failure).getMessage())))));
   }
 
-  /// An offset beyond the restored log would skip new records.
   private List<SavedOffsets.Offset> offsets() {
-    Set<String> groups = new HashSet<>(plan.groups());
-    return restore.offsets().stream()
-        .filter(it -> groups.contains(it.group()))
-        .map(it -> {
-          int index = it.partition().partition();
-          return new SavedOffsets.Offset(
-              it.group(),
-              it.share(),
-              new TopicPartition(restore.target(), index),
-              topicId.toString(),
-              Math.min(it.offset(), restore.partitions().get(index).end()),
-              it.metadata());
-        })
-        .toList();
+    return pending.translate(restore.offsets(), plan, topicId);
   }
 
   private CompletableFuture<Void> createTopic(boolean validateOnly) {
@@ -291,76 +290,23 @@ final class RestoreRun {
     return broker.localApis().apply(request).thenAccept(KafkaResponses::requireSuccess);
   }
 
-  private CompletableFuture<Void> addReplicas() {
-    var topic = new ReassignableTopic().setName(restore.target());
+  private CompletableFuture<Void> complete() {
+    Map<Integer, List<Integer>> growing = new TreeMap<>();
     for (int index = 0; index < replicas.size(); index++) {
       if (replicas.get(index).size() > initialReplicas) {
-        topic
-            .partitions()
-            .add(
-                new ReassignablePartition()
-                    .setPartitionIndex(index)
-                    .setReplicas(replicas.get(index)));
+        growing.put(index, replicas.get(index));
       }
     }
-    return topic.partitions().isEmpty()
-        ? CompletableFuture.completedFuture(null)
-        : broker
-            .localApis()
-            .apply(
-                new AlterPartitionReassignmentsRequestData()
-                    .setTimeoutMs(OperationDispatcher.TIMEOUT_MS)
-                    .setTopics(List.of(topic)))
-            .thenAccept(KafkaResponses::requireSuccess);
-  }
-
-  /// The groups' own entries name the topic by its former id.
-  private CompletableFuture<Void> updateGroupEntries() {
-    return restore.replacesDeletedTopic() && !restore.keepsId()
-        ? calls.replaceTopicId(
-            survey, new OffsetTrash.NewTopicId(restore.source().topicId(), topicId.toString()))
-        : CompletableFuture.completedFuture(null);
-  }
-
-  /// An entry that was restored only in part stays, so that the restore can be repeated.
-  private CompletableFuture<Void> discardSource() {
-    if (restore.keepsEntry() || offsets().size() < restore.offsets().size()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    if (restore.source().part() != Part.HEAD) {
-      return discardItems();
-    }
-    return calls
-        .survey(null)
-        .thenCompose(now ->
-            now.isComplete() && now.all(LocalTrash.Report::copies).noneMatch(this::hasGrown)
-                ? discardItems()
-                : CompletableFuture.completedFuture(null));
-  }
-
-  /// Whether a trim or retention has added records to the entry that the new topic lacks.
-  private boolean hasGrown(LogCopy copy) {
-    return copy.item() != null
-        && restore.source().itemsOf(copy.broker()).contains(copy.item())
-        && restore.partitions().stream()
-            .anyMatch(it ->
-                it.index() == copy.partition().partition() && it.end() < copy.extent().committed());
-  }
-
-  private CompletableFuture<Void> discardItems() {
-    Survey.Found source = restore.source();
-    boolean unused =
-        source.part() == Part.WHOLE
-            && !restore.keepsId()
-            && survey.entries().stream().filter(it -> it.topicId().equals(source.topicId())).count()
-                == 1;
-    return calls.discard(
-        survey,
-        id ->
-            new LocalTrash.Discard(
-                restore.restoredItems(id),
-                unused ? List.of(source.topicId()) : List.of(),
-                List.of(),
-                List.of()));
+    return new RestoreCompletion(
+            broker,
+            calls,
+            rows,
+            shares,
+            survey,
+            restore.source(),
+            pending,
+            restore.target(),
+            topicId)
+        .run(growing, offsets(), replacesItems() ? restore::restoredItems : null);
   }
 }

@@ -12,20 +12,29 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param subject the group; for [Cause#TOPIC_DELETION], the topic id
 /// @param origin null in the entries of releases up to 0.5
+/// @param revision counts the changes of its topic ids. Of several copies, the highest counts
 record SavedOffsets(
     String id,
     Cause cause,
     @Nullable Origin origin,
     String subject,
     long timeMs,
-    List<Offset> offsets) {
+    List<Offset> offsets,
+    int revision) {
+
   SavedOffsets withTopicId(String former, String next) {
-    return withOffsets(
-        offsets.stream().map(it -> it.topicId.equals(former) ? it.withTopicId(next) : it).toList());
+    return new SavedOffsets(
+        id,
+        cause,
+        origin,
+        subject,
+        timeMs,
+        offsets.stream().map(it -> it.topicId.equals(former) ? it.withTopicId(next) : it).toList(),
+        revision + 1);
   }
 
   SavedOffsets withOffsets(List<Offset> next) {
-    return new SavedOffsets(id, cause, origin, subject, timeMs, next);
+    return new SavedOffsets(id, cause, origin, subject, timeMs, next, revision);
   }
 
   /// The sender of the change. Entries are evicted in this order. The names are stored.

@@ -1,16 +1,15 @@
 package io.millrace.trash.feature;
 
 import io.millrace.runtime.EventLoop;
+import io.millrace.trash.Staging;
 import io.millrace.trash.TopicPolicy;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
 
@@ -28,7 +27,6 @@ record StagedLogs(
     Uuid topicId) {
 
   private static final long POLL_NANOS = 50_000_000;
-  private static final int MAX_ADOPTION_POLLS = 1_200;
 
   sealed interface Result {}
 
@@ -41,10 +39,7 @@ record StagedLogs(
   CompletableFuture<Result> stage() {
     Map<Integer, CompletableFuture<Map<Integer, Long>>> byBroker = new TreeMap<>();
     for (int id : brokers) {
-      byBroker.put(
-          id,
-          poll(id, progress -> progress.localStarts() != null, Integer.MAX_VALUE)
-              .thenApply(it -> requireFirstSegments(id, Objects.requireNonNull(it.localStarts()))));
+      byBroker.put(id, poll(id).thenApply(localStarts -> requireFirstSegments(id, localStarts)));
     }
     return TrashCalls.all(byBroker.values().stream())
         .handle((_, failure) -> {
@@ -89,14 +84,26 @@ record StagedLogs(
                     .thenAccept(progress -> {
                       if (progress.localStarts() == null || !progress.waiting()) {
                         throw new KafkaStorageException(
-                            "Broker " + id + " has restarted or lost a disk. Repeat the restore.");
+                            "Broker "
+                                + id
+                                + " has restarted, or its disk has failed or is full. Repeat the restore.");
                       }
                     })));
   }
 
-  CompletableFuture<Void> awaitAdoption() {
-    return TrashCalls.all(
-        brokers.stream().map(id -> poll(id, progress -> !progress.waiting(), MAX_ADOPTION_POLLS)));
+  /// Renews the brokers' leases until a long step ends, so that a full disk spares the logs.
+  <T> CompletableFuture<T> holdDuring(CompletableFuture<T> step) {
+    if (!step.isDone()) {
+      loop.schedule(
+          Staging.LEASE_NANOS / 3,
+          () -> {
+            if (!step.isDone()) {
+              var _ = requirePresent();
+              var _ = holdDuring(step);
+            }
+          });
+    }
+    return step;
   }
 
   /// Replicas that are added later adopt their copies too.
@@ -124,35 +131,24 @@ record StagedLogs(
         logs);
   }
 
-  private CompletableFuture<LocalTrash.Progress> poll(
-      int id, Predicate<LocalTrash.Progress> done, int polls) {
-    CompletableFuture<LocalTrash.Progress> result = new CompletableFuture<>();
-    poll(id, request(id), done, polls, result);
+  private CompletableFuture<Map<Integer, Long>> poll(int id) {
+    CompletableFuture<Map<Integer, Long>> result = new CompletableFuture<>();
+    poll(id, request(id), result);
     return result;
   }
 
   private void poll(
-      int id,
-      LocalTrash.Stage request,
-      Predicate<LocalTrash.Progress> done,
-      int polls,
-      CompletableFuture<LocalTrash.Progress> result) {
+      int id, LocalTrash.Stage request, CompletableFuture<Map<Integer, Long>> result) {
     var _ =
         calls
             .stage(id, request)
             .whenComplete((progress, failure) -> {
               if (failure != null) {
                 result.completeExceptionally(failure);
-              } else if (done.test(progress)) {
-                result.complete(progress);
-              } else if (polls == 0) {
-                result.completeExceptionally(
-                    new KafkaStorageException(
-                        "Broker "
-                            + id
-                            + " has not opened the restored logs. See millrace health."));
+              } else if (progress.localStarts() instanceof Map<Integer, Long> localStarts) {
+                result.complete(localStarts);
               } else {
-                loop.schedule(POLL_NANOS, () -> poll(id, request, done, polls - 1, result));
+                loop.schedule(POLL_NANOS, () -> poll(id, request, result));
               }
             });
   }

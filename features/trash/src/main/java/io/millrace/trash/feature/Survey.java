@@ -13,12 +13,14 @@ import io.millrace.trash.TrashCause;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -73,10 +75,22 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
     return reports.brokers().values().stream().flatMap(report -> list.apply(report).stream());
   }
 
+  /// One copy of each entry of group offsets.
+  Stream<SavedOffsets> saved() {
+    Map<String, SavedOffsets> byId = new LinkedHashMap<>();
+    all(LocalTrash.Report::saved)
+        .forEach(it ->
+            byId.merge(
+                it.id(),
+                it,
+                BinaryOperator.maxBy(Comparator.comparingInt(SavedOffsets::revision))));
+    return byId.values().stream();
+  }
+
   /// The newest first.
   List<Found> entries() {
     Map<String, List<SavedOffsets>> ofTopics =
-        all(LocalTrash.Report::saved)
+        saved()
             .filter(it -> it.cause() == SavedOffsets.Cause.TOPIC_DELETION)
             .collect(Collectors.groupingBy(SavedOffsets::subject));
     Map<String, Found> byId = new TreeMap<>();
@@ -111,7 +125,7 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
         .stream()
         .flatMap(copies -> events(copies).stream())
         .forEach(copies -> add.accept(ofCopies(copies, ofTopics)));
-    all(LocalTrash.Report::saved)
+    saved()
         .filter(it -> it.cause() != SavedOffsets.Cause.TOPIC_DELETION)
         .map(this::ofGroup)
         .forEach(add);
@@ -301,17 +315,27 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
   ///
   /// @param isLeaving the brokers whose copies do not replace another one's
   SortedMap<Integer, List<String>> onlyCopies(List<Found> entries, IntPredicate isLeaving) {
-    Map<String, Integer> savers = new HashMap<>();
-    reports.brokers().forEach((id, it) -> it.saved().forEach(saved -> savers.put(saved.id(), id)));
+    Map<String, List<Integer>> holders = new HashMap<>();
+    reports
+        .brokers()
+        .forEach((id, it) ->
+            it.saved()
+                .forEach(
+                    saved -> holders.computeIfAbsent(saved.id(), _ -> new ArrayList<>()).add(id)));
     SortedMap<Integer, List<String>> result = new TreeMap<>();
     for (Found found : entries) {
       Stream<Integer> withRecords =
           found.copies.stream().collect(Collectors.groupingBy(LogCopy::partition)).values().stream()
               .flatMap(all -> all.stream().filter(it -> !isCovered(it, all, isLeaving)))
               .map(LogCopy::broker);
-      Stream.concat(
-              withRecords,
-              found.saved.stream().flatMap(it -> Stream.ofNullable(savers.get(it.id()))))
+      Stream<Integer> withOffsets =
+          found.saved.stream()
+              .map(it -> holders.getOrDefault(it.id(), List.of()))
+              .flatMap(all ->
+                  all.stream()
+                      .filter(
+                          id -> all.stream().allMatch(it -> it.equals(id) || isLeaving.test(it))));
+      Stream.concat(withRecords, withOffsets)
           .distinct()
           .forEach(id -> result.computeIfAbsent(id, _ -> new ArrayList<>()).add(found.entry.id()));
     }

@@ -21,6 +21,7 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the settings and deletions of all topics. It is stored, so that it also detects a change
@@ -316,6 +317,19 @@ final class TopicHistory implements TrashRules {
   @Override
   public long missedPurgeMs(Uuid topicId) {
     return missed.purgeMs(topicId);
+  }
+
+  @Override
+  public boolean mayHost(TopicIdPartition id) {
+    return image.isEmpty()
+        || (latest().topics().getPartition(id.topicId(), id.partition())
+                instanceof PartitionRegistration partition
+            && Replicas.contains(partition.replicas, broker.nodeId()));
+  }
+
+  @Override
+  public boolean isRestoring(Uuid topicId) {
+    return PendingRestore.exists(latest(), topicId);
   }
 
   @Override

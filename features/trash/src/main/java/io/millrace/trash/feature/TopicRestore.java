@@ -233,11 +233,10 @@ record TopicRestore(
 
   /// After an unclean election, the groups' offsets refer to other records. So may the current
   /// offsets of a topic that was created again with its id.
-  private static List<SavedOffsets.Offset> offsets(
-      Survey survey, Survey.Found found, int partitions) {
+  static List<SavedOffsets.Offset> offsets(Survey survey, Survey.Found found, int partitions) {
     Stream<SavedOffsets.Offset> atDeletion =
         survey
-            .all(LocalTrash.Report::saved)
+            .saved()
             .filter(it -> it.cause() == SavedOffsets.Cause.TOPIC_DELETION)
             .sorted(Comparator.comparingLong(SavedOffsets::timeMs))
             .flatMap(it -> it.offsets().stream());
@@ -258,8 +257,7 @@ record TopicRestore(
     }
     if (image.topics().getTopic(target) != null) {
       return Review.refused(
-          "Topic %s exists. Restore under another name with --as NAME. If an interrupted restore has created it, check its records, its number of replicas and its share groups instead."
-              .formatted(target));
+          "Topic %s exists. Restore under another name with --as NAME.".formatted(target));
     }
     return Topic.isInternal(target) && !target.equals(found.entry().name())
         ? Review.refused(target + " is an internal topic. Choose another name.")
@@ -298,8 +296,7 @@ record TopicRestore(
           Risk.of(
               Risk.Kind.UNKNOWN,
               resource,
-              survey.unavailable()
-                  + " Group offsets that they have saved are not restored, and cannot be added later."));
+              survey.unavailable() + " Group offsets that no other broker has are not restored."));
     }
     if (!target.equals(found.entry().name())) {
       risks.add(
@@ -363,10 +360,13 @@ record TopicRestore(
   List<String> restoredItems(int broker) {
     List<String> items = new ArrayList<>(source.itemsOf(broker));
     source.copies().stream()
-        .filter(it -> source.part() == Part.HEAD && it.broker() == broker)
-        .filter(it -> mayHaveEarlierRecords(it, partitions))
+        .filter(it -> it.broker() == broker && omitsEarlierRecordsOf(it))
         .forEach(it -> items.remove(it.item()));
     return items;
+  }
+
+  boolean omitsEarlierRecordsOf(LogCopy copy) {
+    return source.part() == Part.HEAD && mayHaveEarlierRecords(copy, partitions);
   }
 
   /// Whether the new topic takes the place of a deleted one, with all its offsets.
@@ -388,7 +388,6 @@ record TopicRestore(
     return RestorePlacement.of(
         partitions.stream().map(it -> it.copies().stream().map(LogCopy::broker).toList()).toList(),
         source.topic().replicas(),
-        new TreeMap<>(cluster.brokers())
-            .values().stream().map(RestorePlacement.Broker::of).toList());
+        RestorePlacement.Broker.all(cluster));
   }
 }

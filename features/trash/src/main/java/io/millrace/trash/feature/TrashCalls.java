@@ -3,11 +3,14 @@ package io.millrace.trash.feature;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.millrace.admin.api.Operation;
 import io.millrace.spi.BrokerContext;
+import io.millrace.spi.MetadataRows;
 import io.millrace.spi.management.BrokerFanOut;
 import io.millrace.spi.management.Deadlines;
 import io.millrace.spi.management.OperationRegistry;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -45,12 +48,14 @@ final class TrashCalls {
 
   private final BrokerContext broker;
   private final LocalTrash local;
+  private final MetadataRows rows;
   private final OffsetWriter writer;
   private final BrokerFanOut brokers;
   private final long retentionMs;
 
-  TrashCalls(BrokerContext broker, LocalTrash local, long retentionMs) {
+  TrashCalls(BrokerContext broker, LocalTrash local, MetadataRows rows, long retentionMs) {
     this.broker = broker;
+    this.rows = rows;
     this.local = local;
     this.retentionMs = retentionMs;
     this.writer = new OffsetWriter(broker);
@@ -68,6 +73,7 @@ final class TrashCalls {
     registry.read(STAGE, (_, request) -> local.stage(request));
     registry.read(DISCARD, (_, request) -> local.discard(request));
     registry.read(NEW_TOPIC_ID, (_, request) -> local.replaceTopicId(request));
+    registry.read(OffsetCopies.COPY, (_, batch) -> local.addCopies(batch));
     registry.read(OFFSETS, (_, request) -> writeHere(request));
     registry.read(HAS_OFFSETS, (_, group) -> writer.hasOffsets(group.id));
   }
@@ -91,11 +97,20 @@ final class TrashCalls {
     return call(id, STAGE, request, local::stage);
   }
 
-  /// Asks the brokers that took part in the survey.
+  /// Asks the brokers that took part in the survey. The metadata tells the others which saved
+  /// offsets have gone, so that their copies do not return.
   CompletableFuture<Void> discard(Survey survey, IntFunction<LocalTrash.Discard> request) {
-    return all(
-        survey.reports().brokers().keySet().stream()
-            .map(id -> call(id, DISCARD, request.apply(id), local::discard)));
+    Set<String> items = new HashSet<>(request.apply(broker.nodeId()).items());
+    List<String> saved = survey.saved().map(SavedOffsets::id).filter(items::contains).toList();
+    CompletableFuture<Void> recorded =
+        saved.isEmpty() || survey.unreached().isEmpty()
+            ? CompletableFuture.completedFuture(null)
+            : OffsetCopies.recordPurge(
+                rows, broker.quorum().image(), saved, broker.world().clock(), retentionMs);
+    return recorded.thenCompose(_ ->
+        all(
+            survey.reports().brokers().keySet().stream()
+                .map(id -> call(id, DISCARD, request.apply(id), local::discard))));
   }
 
   /// Never fails. The entries of an earlier release or an unavailable broker keep the former id.

@@ -81,7 +81,8 @@ public final class TrashFeature implements Feature {
       this.history = new TopicHistory(broker, retentionMs);
       this.offsets = new OffsetTrash(broker);
       this.rows = new MetadataRows(broker.quorum().controllerChannel(), broker.dutyLoop());
-      this.calls = new TrashCalls(broker, new LocalTrash(broker, history, offsets), retentionMs);
+      this.calls =
+          new TrashCalls(broker, new LocalTrash(broker, history, offsets), rows, retentionMs);
       trash.configure(history);
       trash.surveyWith(new SurveyedHeads(broker, calls, history));
       if (retentionMs > 0) {
@@ -124,7 +125,11 @@ public final class TrashFeature implements Feature {
       registry.change(
           TrashOperations.RESTORE,
           new RestoreHandler(
-              broker, calls, new ShareStartRestore(broker.dutyLoop(), calls, offsets), running));
+              broker,
+              calls,
+              rows,
+              new ShareStartRestore(broker.dutyLoop(), calls, offsets),
+              running));
       registry.change(
           TrashOperations.PURGE,
           new PurgeHandler(calls, history, rows, broker.world().clock(), running));
@@ -177,6 +182,12 @@ public final class TrashFeature implements Feature {
       // A restart detects a change or a deletion only if the file has the state before it.
       history.file.flush();
       applyErasures(delta);
+      if (TableRegistry.PURGED_OFFSETS.isChanged(delta)) {
+        offsets.purge(OffsetCopies.purged(image));
+      }
+      if (delta.topicsDelta() != null || delta.clusterDelta() != null) {
+        offsets.copies.onImage(image);
+      }
       if (delta.topicsDelta() != null) {
         UncleanElections.record(broker.nodeId(), rows, delta.topicsDelta(), image);
         cleanElections.record(broker.nodeId(), rows, delta.topicsDelta(), image);
@@ -228,6 +239,7 @@ public final class TrashFeature implements Feature {
       offsets.expireBefore(oldestMs);
       history.file.flush();
       offsets.file.flush();
+      offsets.copies.flush();
       var _ =
           rows.write(history.missed.tick(trash, broker.partitions().directories().directories()));
       for (LogDirectory directory : broker.partitions().directories().directories()) {
@@ -250,6 +262,7 @@ public final class TrashFeature implements Feature {
       calls.close();
       history.file.close();
       offsets.file.close();
+      offsets.copies.close();
     }
   }
 }

@@ -19,10 +19,10 @@ final class OffsetEntriesTest {
   @ParameterizedTest
   @EnumSource(names = {"UNKNOWN_CLIENT", "ADMIN_CLIENT"})
   void routineChangesOfAnyGroupNeverEvictAnOperatorsReset(Origin routine) {
-    entries.add(reset("first", "billing", routine, 1));
-    entries.add(reset("operator", "billing", Origin.OPERATOR, 1));
+    entries.add(reset("first", "billing", routine, 1), false);
+    entries.add(reset("operator", "billing", Origin.OPERATOR, 1), false);
     for (int i = 0; i < 500; i++) {
-      entries.add(reset("routine-" + i, i < 50 ? "billing" : "group-" + i, routine, 1));
+      entries.add(reset("routine-" + i, i < 50 ? "billing" : "group-" + i, routine, 1), false);
     }
 
     assertThat(entries.all()).extracting(Stored::id).startsWith("operator").endsWith("routine-499");
@@ -33,7 +33,7 @@ final class OffsetEntriesTest {
   @Test
   void aSeriesKeepsItsFirstEntryAndThoseWithMorePartitions() {
     for (int i = 0; i < 50; i++) {
-      entries.add(reset("entry-" + i, "billing", Origin.UNKNOWN_CLIENT, i == 5 ? 24 : 1));
+      entries.add(reset("entry-" + i, "billing", Origin.UNKNOWN_CLIENT, i == 5 ? 24 : 1), false);
     }
 
     assertThat(entries.all())
@@ -43,17 +43,27 @@ final class OffsetEntriesTest {
   }
 
   @Test
-  void anEntryAboveTheLimitEvictsNoOther() {
-    entries.add(reset("small", "billing", Origin.OPERATOR, 1));
+  void copiesNeverEvictTheBrokersOwnEntriesOfTheirOrigin() {
+    entries.add(reset("own", "billing", Origin.OPERATOR, 1), false);
+    for (int i = 0; i < 500; i++) {
+      entries.add(reset("copy-" + i, "group-" + i, Origin.OPERATOR, 1), true);
+    }
 
-    assertThat(entries.add(reset("large", "billing", Origin.OPERATOR, 1_000)))
+    assertThat(entries.all()).extracting(Stored::id).startsWith("own").endsWith("copy-499");
+  }
+
+  @Test
+  void anEntryAboveTheLimitEvictsNoOther() {
+    entries.add(reset("small", "billing", Origin.OPERATOR, 1), false);
+
+    assertThat(entries.add(reset("large", "billing", Origin.OPERATOR, 1_000), false))
         .extracting(Stored::id)
         .containsExactly("large");
   }
 
   @Test
   void readsItsOwnLinesAndThoseWithoutAnOrigin() {
-    Stored stored = Stored.of(reset("a", "billing", Origin.OPERATOR, 2));
+    Stored stored = Stored.of(reset("a", "billing", Origin.OPERATOR, 2), true);
     String json =
         """
         {"id":"a","cause":"OFFSET_RESET","subject":"billing","time_ms":5,"offsets":[
@@ -78,6 +88,7 @@ final class OffsetEntriesTest {
             .mapToObj(it ->
                 new SavedOffsets.Offset(
                     group, false, new TopicPartition("orders", it), "id", 7, ""))
-            .toList());
+            .toList(),
+        0);
   }
 }

@@ -58,7 +58,7 @@ public enum CoverageMark {
   /// A start finds a copy between directories, but not its original.
   COPY_OUTLIVES_ORIGINAL("io.millrace.directories.DirectoryLoad", "matchCopy", "markStray"),
   /// A full disk evicts an item from the trash.
-  TRASH_ITEM_IS_EVICTED("io.millrace.trash.Trash", "evict"),
+  TRASH_ITEM_IS_EVICTED("io.millrace.trash.TrashItem", "markEvicted"),
   /// After a restart, a log continues an item of the trash.
   TRASH_ITEM_IS_RELOADED("io.millrace.trash.HeadItem", "open", "load"),
   /// A truncation reaches records that an open item of the trash needs.

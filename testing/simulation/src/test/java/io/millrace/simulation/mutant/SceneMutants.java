@@ -58,6 +58,22 @@ final class SceneMutants {
                 in("trash.HeadItem", "keepIfNeeded").isEmpty())
             .caught(1, Set.of("Scene: io.millrace.runtime.Invariant$Violation: trash invariant 7")),
         of(
+            "a restore omits the offsets of a planned group",
+            "InterruptedUndoScenes.aRestoreIsRefusedIfAPlannedGroupWouldLackItsOffsets",
+            in("trash.feature.RestoreHandler", "requireOffsets").isEmpty()),
+        of(
+            "purged offsets return with a broker",
+            "InterruptedUndoScenes.aPurgeErasesSavedOffsetsOnABrokerThatReturns",
+            in("trash.feature.TrashCalls", "discard").takes("isEmpty", true)),
+        of(
+            "a full disk evicts the logs of a running restore",
+            "InterruptedUndoScenes.aFullDiskSparesTheCopiesOfARunningRestore",
+            in("trash.Staging", "isAwaited").returns(false)),
+        of(
+            "a continued restore discards records that it lacks",
+            "InterruptedUndoScenes.aContinuedRestoreKeepsAnEntryThatHasGrown",
+            in("trash.feature.PendingRestore", "lacksRecordsOf").returns(false)),
+        of(
             "a trash copy that follows an eviction counts as complete",
             "TrashScenes.aCopyThatFollowsAnEvictionIsNoSource",
             in("trash.HeadItem", "lackingOffsets").returns(0L)),

@@ -19,8 +19,12 @@ import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -365,6 +369,42 @@ public final class MissedDeletionScenes {
       returnAfterUnrecordedElection(c);
       assertThat(strays(c, 3)).as(name).isNotEmpty();
     }
+  }
+
+  /// A recovery would truncate the log at its torn end, and replace its indexes.
+  public static void aMovedReplicaIsClassifiedWithoutAChangeOfItsFiles() {
+    var c = new TrashCluster(3, Map.of(), Map.of());
+    c.place(ORDERS, 3);
+    c.write(3);
+    c.node(3).kill();
+    c.run(3);
+    VirtualDisk disk = c.node(3).machine().disk();
+    Path segment =
+        copies(c).stream()
+            .filter(it -> it.toString().endsWith(".log"))
+            .max(Comparator.naturalOrder())
+            .orElseThrow();
+    byte[] intact = disk.peek(segment);
+    c.node(3)
+        .beforeNextStart(it -> it.overwrite(segment, Arrays.copyOf(intact, intact.length + 30)));
+    Map<Path, String> before = contents(c);
+
+    returnAfterUnrecordedElection(c);
+
+    before.computeIfPresent(segment.getFileName(), (_, hex) -> hex + "00".repeat(30));
+    assertThat(contents(c)).containsAllEntriesOf(before);
+    assertThat(c.problems().toString()).contains("such as orders-0.");
+  }
+
+  /// By name, the files of broker 3's copy that hold or index records.
+  private static Map<Path, String> contents(TrashCluster c) {
+    Map<Path, String> contents = new TreeMap<>();
+    copies(c).stream()
+        .filter(it -> it.toString().matches(".*(log|index|checkpoint)"))
+        .forEach(it ->
+            contents.put(
+                it.getFileName(), HexFormat.of().formatHex(c.node(3).machine().disk().peek(it))));
+    return contents;
   }
 
   /// Broker 3 is down, and has the only copy.
