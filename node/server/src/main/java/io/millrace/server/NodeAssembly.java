@@ -252,6 +252,11 @@ public final class NodeAssembly {
     return node.configs().current();
   }
 
+  /// Null before they were opened.
+  public @Nullable LogDirectories directories() {
+    return directories;
+  }
+
   /// What this broker hosts; empty before it was opened. Any thread.
   public TopicTable hosted() {
     return roles.hosted();

@@ -395,7 +395,9 @@ final class SharedWork {
     access.forEach((name, site) ->
         new ClusterReader(program, site, 0)
             .restoreTrash(
-                wanted, undeleted, entry -> model.trash.explainsFailure(name, entry.name())));
+                wanted,
+                undeleted,
+                (entry, error) -> model.trash.explainsFailure(name, entry.name(), error)));
     return IntStream.range(0, program.scenario().replicas())
         .mapToObj(replica ->
             access.values().stream()

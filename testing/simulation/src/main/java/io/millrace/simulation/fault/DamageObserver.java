@@ -1,10 +1,12 @@
 package io.millrace.simulation.fault;
 
 import io.millrace.log.format.LogFiles;
+import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.scenario.FaultLog;
 import io.millrace.simulation.scenario.Topology;
+import io.millrace.trash.Trash;
 import io.millrace.virtual.DiskObserver;
 import io.millrace.virtual.VirtualDisk;
 import io.millrace.virtual.VirtualWorld;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Records in the [FaultLog] which copies of the shared topics a fault is seen to destroy:
 ///
 /// - the records and the files of the trash that are gone just after a change from outside;
-/// - a folder of the trash in which a call fails, or which is evicted from a full disk;
+/// - a folder of the trash in which a call fails, or whose eviction from a full disk is reported;
 /// - the trash of a broker that has left.
 ///
 /// Whatever else the node removes is its own doing, even during a fault.
@@ -73,9 +75,29 @@ public final class DamageObserver implements DiskObserver {
   public void onChange(VirtualDisk disk, String operation, List<Path> paths) {
     if (operation.equals("rename")
         && paths.getLast().toString().endsWith("-delete")
-        && (disk.faults().isNearlyFull() || disk.usableBytes(paths.getFirst()) == 0)) {
+        && (disk.faults().isNearlyFull() || disk.usableBytes(paths.getFirst()) == 0)
+        && mayBeReported(disk, paths.getFirst())) {
       onFailure(disk, paths.getFirst());
     }
+  }
+
+  /// A node reports an eviction before it deletes the folder. One that is starting cannot be asked.
+  private boolean mayBeReported(VirtualDisk disk, Path path) {
+    Matcher folder = FOLDER.matcher(path.toString());
+    return !folder.matches()
+        || !isTrash(path)
+        || node(disk)
+            .filter(SimulatedNode::isReady)
+            .map(SimulatedNode::assembly)
+            .map(NodeAssembly::directories)
+            .map(it ->
+                Trash.of(it).evictions().stream()
+                    .anyMatch(eviction ->
+                        eviction
+                            .partition()
+                            .toString()
+                            .equals(folder.group(1) + "-" + folder.group(2))))
+            .orElse(true);
   }
 
   /// Precedes the removal of the node from the cluster.

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -67,9 +68,9 @@ public final class RemovedRecordsReturn {
   }
 
   /// Whether an event explains why the cluster cannot restore an entry of this topic.
-  public boolean explainsFailure(String cluster, String topic) {
+  public boolean explainsFailure(String cluster, String topic, Errors error) {
     return state instanceof FinalState end
-        && TrashDamage.explainsFailure(end, cluster, Topology.sharedName(topic));
+        && TrashDamage.explainsFailure(end, cluster, Topology.sharedName(topic), error);
   }
 
   /// @param replicas for the leaders, and then for each follower, the partitions of all restored

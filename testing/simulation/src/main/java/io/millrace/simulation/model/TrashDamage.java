@@ -7,6 +7,7 @@ import io.millrace.simulation.scenario.FaultLog.Restore;
 import io.millrace.simulation.scenario.Scenario;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +17,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether the damage that was seen on the disks explains a loss from the trash. A fault
 /// that has destroyed nothing of a partition explains nothing.
 final class TrashDamage {
+  private static final Set<Errors> ERRORS_OF_DAMAGE =
+      EnumSet.of(
+          Errors.KAFKA_STORAGE_ERROR,
+          Errors.POLICY_VIOLATION,
+          Errors.RESOURCE_NOT_FOUND,
+          Errors.INVALID_CONFIG);
+
   /// By node, the values of a step's topic when the command is sent.
   private final Map<Step, Map<Integer, Set<String>>> atCommands = new LinkedHashMap<>();
 
@@ -139,13 +148,15 @@ final class TrashDamage {
 
   /// Whether an event explains why an entry of this topic cannot be restored.
   ///
-  /// A restored cluster may list remote segments that are deleted.
-  static boolean explainsFailure(FinalState end, String cluster, String topic) {
+  /// A restored cluster may list remote segments that are deleted. Damage only explains that copies
+  /// are unreadable, incomplete or gone.
+  static boolean explainsFailure(FinalState end, String cluster, String topic, Errors error) {
     boolean tiered = end.program.topicNames().contains(topic) && end.isTiered(topic);
     return (tiered && end.faults.in(cluster).anyMatch(it -> it.kind().destroysCluster()))
-        || end.faults
-            .in(cluster)
-            .flatMap(it -> end.faults.damages(cluster, it))
-            .anyMatch(it -> it.partition().topic().equals(topic));
+        || (ERRORS_OF_DAMAGE.contains(error)
+            && end.faults
+                .in(cluster)
+                .flatMap(it -> end.faults.damages(cluster, it))
+                .anyMatch(it -> it.partition().topic().equals(topic)));
   }
 }

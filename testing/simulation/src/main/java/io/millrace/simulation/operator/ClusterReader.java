@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -135,7 +136,9 @@ public record ClusterReader(Program program, ClusterAccess site, int replica) {
   /// @param undeleted the topics whose last deletion is undone under their own names
   /// @param mayFail the entries that may be damaged. The model decides if they were needed
   public void restoreTrash(
-      Predicate<TrashEntry> wanted, Set<String> undeleted, Predicate<TrashEntry> mayFail) {
+      Predicate<TrashEntry> wanted,
+      Set<String> undeleted,
+      BiPredicate<TrashEntry, Errors> mayFail) {
     TrashCommands.restoreAll(
         program,
         site,

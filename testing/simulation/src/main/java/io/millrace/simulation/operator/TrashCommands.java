@@ -9,8 +9,10 @@ import io.millrace.simulation.program.Program;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// The changes of the trash. Topics are restored beside the originals, and keep all their records.
@@ -62,7 +64,7 @@ final class TrashCommands {
       Collection<String> existing,
       Predicate<TrashEntry> wanted,
       Set<String> undeleted,
-      Predicate<TrashEntry> mayFail) {
+      BiPredicate<TrashEntry, Errors> mayFail) {
     List<TrashEntry> entries = site.read(TrashOperations.LIST, new NoParameters()).entries();
     for (TrashEntry entry : entries.reversed()) {
       boolean keepsName =
@@ -80,7 +82,7 @@ final class TrashCommands {
               "restore-" + site.nanos.getAsLong(),
               restore(entry.id(), target, List.of(Risk.Kind.LOSES_RECORDS.toString())));
         } catch (ApiException e) {
-          if (!mayFail.test(entry)) {
+          if (!mayFail.test(entry, Errors.forException(e))) {
             throw e;
           }
           site.timeline.tell("operator", "cannot restore " + entry + ": " + e.getMessage());

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -181,7 +182,8 @@ class ModelTest {
 
     history.fault(FaultKind.POWER, 0);
     assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST, first));
-    assertThat(history.model.trash.explainsFailure("east", "events")).isFalse();
+    assertThat(history.model.trash.explainsFailure("east", "events", Errors.KAFKA_STORAGE_ERROR))
+        .isFalse();
 
     history.damage(FaultKind.POWER, 0, 1);
     assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST, first));
@@ -190,8 +192,12 @@ class ModelTest {
     assertThat(history.judgeTrash(EMPTY_EAST, first))
         .isEqualTo(Map.of("RESTORED", 1L, "TRASH_DESTROYED", 1L));
     assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
-    assertThat(history.model.trash.explainsFailure("east", "events")).isTrue();
-    assertThat(history.model.trash.explainsFailure("east", "payments")).isFalse();
+    assertThat(history.model.trash.explainsFailure("east", "events", Errors.KAFKA_STORAGE_ERROR))
+        .isTrue();
+    assertThat(history.model.trash.explainsFailure("east", "payments", Errors.KAFKA_STORAGE_ERROR))
+        .isFalse();
+    assertThat(history.model.trash.explainsFailure("east", "events", Errors.INVALID_REQUEST))
+        .isFalse();
   }
 
   @Test

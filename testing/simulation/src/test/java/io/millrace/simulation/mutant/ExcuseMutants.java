@@ -222,11 +222,28 @@ final class ExcuseMutants {
                 regression("tiered-trim-before-a-move"),
                 in("trash.feature.SurveyedHeads", "keptFrom").returns(Long.MAX_VALUE))
             .caught(5_000_504, Set.of("RemovedRecordsReturn")),
-        Mutant.of(
-                PREFIX + "a broker's crash, a restore omits the offsets of a planned group",
-                regression("crash-during-a-restore"),
-                in("trash.feature.RestoreHandler", "requireOffsets").isEmpty())
-            .caught(5_006_097, Set.of("Violation")),
+        of(
+            "a full disk, an eviction is not reported",
+            "RemovedRecordsReturn",
+            "seconds=4 faults=low-space",
+            "",
+            """
+            client idempotent events
+            step 0 at 1 east delete-topics topic=events
+            step 1 at 1.5 east low-space node=1 other=2 for=2 detail=0
+            """,
+            in("trash.Trash", "onEvicted").isEmpty()),
+        of(
+            "an eviction on one broker, a restore assigns no replicas",
+            "Progress",
+            "nodes=3 seconds=4 faults=low-space",
+            "",
+            """
+            client idempotent events
+            step 0 at 1 east delete-topics topic=events
+            step 1 at 1.5 east low-space node=1 other=2 for=2 detail=0
+            """,
+            in("trash.feature.RestoreRun", "createTopic").misreads("initialReplicas", 0)),
         Mutant.of(
                 PREFIX + "a corrected compaction, a switch hides the records of a failover",
                 regression("corrected-compaction-before-a-failover"),
