@@ -203,7 +203,8 @@ final class BackgroundFlush {
                   && (!log.flusher().canDeferFullFlush()
                       || log.flusher().bytesSinceFullFlush() > maxDeferredBytes
                       || isFullRound(entry)));
-      if (full || log.recoveryPoint() < log.logEndOffset()) {
+      // The journal's trim syncs the segments of its entries.
+      if (full || log.durableEnd() < log.logEndOffset()) {
         logs.put(entry, new Flush(full, full ? log.flusher().bytesSinceFullFlush() : 0));
         written.add(entry);
       }

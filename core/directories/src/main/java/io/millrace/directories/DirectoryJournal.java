@@ -1,5 +1,6 @@
 package io.millrace.directories;
 
+import io.millrace.log.PartitionLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.LogOwner;
 import io.millrace.log.journal.Extent;
@@ -17,19 +18,24 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// Group commit over all logs of one directory, through its [Journal].
 ///
-/// A thread of its own copies what the waiting logs lack, syncs once, and ends their waits. There
-/// is no timer: what is appended during a sync is the next group. Thread and file are made with the
-/// first log that syncs. A log that the journal cannot take syncs its segment instead (J8).
+/// A thread of its own copies what the waiting logs lack, syncs once, and ends their waits. What is
+/// appended meanwhile is the next group, which [SyncPacing] may delay. Thread and file are made
+/// with the first log that syncs. A log that the journal cannot take syncs its segment instead
+/// (J8), and so does one that takes bulk data, which is then written once.
 ///
 /// When half of the ring is used, a worker syncs the segments behind it, and that part is trimmed.
 final class DirectoryJournal {
 
   /// The journal takes one part in so many of the volume's free room, at most.
   private static final int SHARE_OF_ROOM = 16;
+
+  /// A smaller extent is journaled even from a bulk log. The Java producer's full batch is larger.
+  private static final int MIN_BULK_BYTES = Integer.getInteger("x.min", 12 << 10);
 
   private final World world;
   private final LogDirectory directory;
@@ -42,6 +48,7 @@ final class DirectoryJournal {
   private final Object guard = new Object();
   private final Set<LogEntry> waiting = new LinkedHashSet<>();
   private final Set<EventLoop> waking = new LinkedHashSet<>();
+  private int requests;
   private boolean committing;
   private volatile @Nullable EventLoop loop;
 
@@ -55,6 +62,9 @@ final class DirectoryJournal {
   /// Logs with entries since the last trim began.
   private final Set<LogEntry> journaled = new LinkedHashSet<>();
 
+  private final SyncPacing pacing = new SyncPacing();
+  private @Nullable EarlyClaims earlyClaims;
+  private int groupRequests;
   private boolean trimming;
   private boolean closed;
 
@@ -67,6 +77,9 @@ final class DirectoryJournal {
   private final AtomicLong writtenBytes = new AtomicLong();
   private final AtomicLong syncNanos = new AtomicLong();
   private volatile long usedBytes;
+
+  /// @param extent null if the log is durable, or needs a flush
+  private record Unsynced(boolean isDurable, @Nullable Extent extent, long logEndOffset) {}
 
   private record Member(LogEntry entry, LogOwner owner, Extent extent) {}
 
@@ -93,6 +106,7 @@ final class DirectoryJournal {
     EventLoop caller;
     synchronized (guard) {
       waiting.add(entry);
+      requests++;
       if (committing) {
         return;
       }
@@ -124,7 +138,7 @@ final class DirectoryJournal {
       }
       committing = true;
     }
-    post(this::commit);
+    post(this::commitWhenDue);
   }
 
   /// Gives ids for new claims; null while there is no journal. Any thread.
@@ -209,8 +223,19 @@ final class DirectoryJournal {
         open == null ? 0 : open.ringBytes());
   }
 
+  /// Has the log flushed soon, so that the journal takes its first write. Any thread.
+  void claimEarly(TopicPartition partition) {
+    begin();
+    post(() -> {
+      if (earlyClaims == null) {
+        earlyClaims = new EarlyClaims(Objects.requireNonNull(loop), flushes);
+      }
+      earlyClaims.add(partition);
+    });
+  }
+
   /// Has the journal created, unless that was asked before. Any thread; does not wait.
-  void begin() {
+  private void begin() {
     if (startLoop()) {
       post(this::create);
     }
@@ -266,6 +291,15 @@ final class DirectoryJournal {
     }
   }
 
+  private void commitWhenDue() throws IOException {
+    long delayNanos = pacing.delayNanos(world.clock().nanos());
+    if (delayNanos > 0) {
+      Objects.requireNonNull(loop).schedule(delayNanos, () -> run(this::commit));
+    } else {
+      commit();
+    }
+  }
+
   private void commit() throws IOException {
     for (LogEntry entry : takeWaiting()) {
       try {
@@ -291,6 +325,8 @@ final class DirectoryJournal {
     synchronized (guard) {
       taken = new ArrayList<>(waiting);
       waiting.clear();
+      groupRequests = requests;
+      requests = 0;
     }
     if (!postponed.isEmpty()) {
       postponed.addAll(taken);
@@ -306,35 +342,42 @@ final class DirectoryJournal {
     if (guardian == null) {
       return false;
     }
-    boolean[] durable = new boolean[1];
-    @Nullable Extent[] lacking = new Extent[1];
-    guardian.guarded(log -> {
-      durable[0] = log.durableEnd() == log.logEndOffset();
-      if (!durable[0] && !entry.moving) {
-        lacking[0] = log.flusher().unjournaled();
-      }
-    });
-    Extent extent = lacking[0];
-    if (extent == null || !copy(extent)) {
-      return durable[0];
+    Unsynced unsynced = guardian.compute(log -> unsyncedOf(entry, log));
+    if (unsynced == null || unsynced.extent == null) {
+      return unsynced != null && unsynced.isDurable;
     }
-    group.add(new Member(entry, guardian, extent));
-    journaled.add(entry);
-    return true;
-  }
-
-  private boolean copy(Extent extent) throws IOException {
+    Extent extent = unsynced.extent;
     try {
-      return journal().add(extent);
+      if ((entry.writeRate.isBulk() && extent.length() >= MIN_BULK_BYTES)
+          || !journal().add(extent)) {
+        return false;
+      }
     } finally {
       extent.file().release();
     }
+    group.add(new Member(entry, guardian, extent));
+    journaled.add(entry);
+    if (extent.endOffset() < unsynced.logEndOffset) {
+      // The rest is in the next segment.
+      postponed.add(entry);
+    }
+    return true;
+  }
+
+  /// Under the log's guard.
+  private Unsynced unsyncedOf(LogEntry entry, PartitionLog log) throws IOException {
+    entry.writeRate.update(log.flusher().appendedBytes(), world.clock().nanos());
+    boolean durable = log.durableEnd() == log.logEndOffset();
+    Extent extent = durable || entry.moving ? null : log.flusher().unjournaled();
+    return new Unsynced(durable, extent, log.logEndOffset());
   }
 
   private void sync() throws IOException {
     long begun = world.clock().nanos();
     try {
-      writtenBytes.addAndGet(journal().commit());
+      int bytes = journal().commit();
+      writtenBytes.addAndGet(bytes);
+      pacing.onSync(begun, Math.max(groupRequests, group.size()), bytes);
     } catch (ShortageException e) {
       group.forEach(member -> bypass(member.entry()));
       group.clear();
@@ -350,17 +393,19 @@ final class DirectoryJournal {
     for (Member member : group) {
       member.owner().makeDurable(log -> log.flusher().onJournaled(member.extent()));
     }
+    // A busy directory keeps its timer, so that the next append need not wake this thread.
+    boolean expectsMore = !group.isEmpty() && pacing.isBusy();
     group.clear();
     if (usedBytes >= journal().ringBytes() / 2) {
       beginTrim();
     }
     synchronized (guard) {
-      committing = !waiting.isEmpty() || !postponed.isEmpty();
+      committing = expectsMore || !waiting.isEmpty() || !postponed.isEmpty();
       if (!committing) {
         return;
       }
     }
-    commit();
+    commitWhenDue();
   }
 
   private void beginTrim() {

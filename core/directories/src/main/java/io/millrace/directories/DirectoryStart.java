@@ -35,7 +35,7 @@ record DirectoryStart(
     }
     boolean mayHaveFailed =
         lastStop == LastStop.UNKNOWN && !BootNote.isOfEarlierBoot(disk, directory);
-    JournalReplay.Result replayed = JournalReplay.replay(disk, directory);
+    JournalReplay.Result replayed = JournalReplay.replay(disk, directory, lastStop);
     if (!replayed.spans().isEmpty()) {
       LOG.info("{}: the journal was replayed into {} logs", directory, replayed.spans().size());
     }

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// Syncs the segments of logs that the journal cannot take. Appends during a log's sync share its
 /// next one. A monitor.
 ///
-/// The first write to a segment needs such a flush, and after a start, a roll or the creation of a
-/// topic, hundreds come at once. So many logs are synced at a time, which lets the file system and
-/// the device merge their work. A longer queue also gets a *round*, which syncs the whole volume.
-/// That may wait for other programs' data, so single syncs continue meanwhile, and an
-/// acknowledgement waits only for the faster of the two.
+/// A log without claims needs such a flush, and after a start or the creation of a topic, hundreds
+/// can come at once. So many logs are synced at a time, which lets the file system and the device
+/// merge their work. A longer queue also gets a *round*, which syncs the whole volume. That may
+/// wait for other programs' data, so single syncs continue meanwhile, and an acknowledgement waits
+/// only for the faster of the two.
 final class FlushQueue {
 
   static final int RUNNERS = 32;
@@ -67,6 +68,15 @@ final class FlushQueue {
       runners++;
     }
     workers.execute(this::run);
+  }
+
+  /// As [#request], for flushes that no acknowledgement waits for.
+  void requestInBackground(List<TopicPartition> partitions) {
+    if (syncs.canFlushTogether(partitions.size())) {
+      syncs.flushTogether(partitions, () -> {});
+    } else {
+      partitions.forEach(this::request);
+    }
   }
 
   /// The age of the oldest request that is not completed; 0 if there is none.
@@ -168,8 +178,9 @@ final class FlushQueue {
     FlushTicket[] ticket = new FlushTicket[1];
     owner.guarded(log -> {
       synced[0] = log.recoveryPoint() == log.logEndOffset();
-      if (full || !synced[0]) {
-        ticket[0] = log.flusher().prepareFlush(full, entry.journal.claimIds());
+      LongSupplier claimIds = entry.journal.claimIds();
+      if (full || !synced[0] || (claimIds != null && log.flusher().lacksClaims())) {
+        ticket[0] = log.flusher().prepareFlush(full, claimIds);
       }
     });
     FlushTicket taken = ticket[0];

@@ -307,9 +307,6 @@ public final class LogDirectories {
             trash.staging().openState(home, folder, LogOpenState.unknown(topicId)));
     HostedLog hosted = new HostedLog(partition, topicId, home, log);
     register(hosted, null);
-    if (log.awaitsSyncs()) {
-      of(home).journal.begin();
-    }
     return hosted;
   }
 
@@ -353,6 +350,10 @@ public final class LogDirectories {
     LogEntry entry = entry(partition);
     if (entry != null) {
       entry.owner = owner;
+      if (entry.hosted.log().awaitsSyncs()
+          && table.count(entry.hosted.directory()) <= EarlyClaims.MAX_LOGS) {
+        entry.journal.claimEarly(partition);
+      }
     }
   }
 

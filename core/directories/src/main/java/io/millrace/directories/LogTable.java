@@ -65,6 +65,10 @@ public final class LogTable {
     return all;
   }
 
+  synchronized int count(LogDirectory directory) {
+    return of(directory).size();
+  }
+
   synchronized List<LogEntry> in(LogDirectory directory) {
     return new ArrayList<>(of(directory));
   }

@@ -53,9 +53,8 @@ class JournalTest {
   private void startWithThreeGroups() {
     hosted.start();
     hosted.create(ORDERS, DATA);
-    hosted.directories().requestFlush(ORDERS);
+    hosted.append(ORDERS, 20);
     hosted.settle();
-    produce(ORDERS, 20);
     syncedBytes = hosted.log(ORDERS).size();
     for (int i = 0; i < 3; i++) {
       produce(ORDERS, 10);
@@ -92,8 +91,9 @@ class JournalTest {
     for (TopicPartition partition : all) {
       hosted.create(partition, DATA);
       produce(partition, 1);
-      hosted.append(partition, 1);
     }
+    hosted.settle();
+    all.forEach(partition -> hosted.append(partition, 1));
     List<Path> synced = hosted.watchSyncs();
 
     all.forEach(hosted.directories()::requestFlush);
@@ -104,38 +104,132 @@ class JournalTest {
   }
 
   @Test
-  void firstWritesShareTheirSyncsInANewTopicAfterARollAndAfterAStart() {
+  void oneSyncServesTheFirstWritesInANewTopicAfterARollAndAfterAStart() {
+    List<TopicPartition> all = createMany(500);
+
+    assertThat(syncsOfOneRound(all)).containsExactly(JOURNAL);
+    for (int rolls = 0; rolls < 2; rolls++) {
+      rollAll(all);
+      assertThat(syncsOfOneRound(all)).containsExactly(JOURNAL);
+      hosted.runFor(2);
+    }
+    hosted.stop();
+    hosted.start();
+    assertThat(syncsOfOneRound(all)).containsExactly(JOURNAL);
+
+    hosted.powerOff();
+    hosted.start();
+    all.forEach(partition -> hosted.verify(partition, 4));
+  }
+
+  @Test
+  void logsThatHaveUsedUpTheirClaimsShareTheirSyncs() {
+    List<TopicPartition> all = createMany(500);
+    for (int claims = 0; claims < 2; claims++) {
+      syncsOfOneRound(all);
+      rollAll(all);
+    }
+
+    assertThat(syncsOfOneRound(all).stream().map(Path::getParent).distinct())
+        .hasSizeLessThan(all.size() / 2);
+
+    hosted.powerOff();
+    hosted.start();
+    all.forEach(partition -> hosted.verify(partition, 3));
+  }
+
+  private List<TopicPartition> createMany(int count) {
     List<TopicPartition> all =
-        IntStream.range(0, 500).mapToObj(i -> new TopicPartition("many", i)).toList();
+        IntStream.range(0, count).mapToObj(i -> new TopicPartition("many", i)).toList();
+    hosted.journal = new JournalSettings(64 * Journal.MIN_BYTES);
     hosted.disk().faults().syncsVolumeFrom(256);
     hosted.start();
     all.forEach(partition -> hosted.create(partition, DATA));
     hosted.settle();
-    writeTwoRounds(all);
+    return all;
+  }
 
+  private void rollAll(List<TopicPartition> all) {
     hosted.run(() -> {
       for (TopicPartition partition : all) {
         hosted.log(partition).roll();
       }
     });
-    writeTwoRounds(all);
-
-    hosted.stop();
-    hosted.start();
-    assertThat(hosted.journalFigures().ringBytes()).isPositive();
-    writeTwoRounds(all);
-
-    hosted.powerOff();
-    hosted.start();
-    all.forEach(partition -> hosted.verify(partition, 6));
   }
 
-  private void writeTwoRounds(List<TopicPartition> all) {
-    assertThat(syncsOfOneRound(all).stream().map(Path::getParent).distinct())
-        .hasSizeLessThan(all.size() / 2);
-    assertThat(syncsOfOneRound(all))
-        .contains(JOURNAL)
-        .noneMatch(it -> it.toString().contains("many"));
+  /// The journal has the end of one segment, and all of the next.
+  private Path journalAcrossARoll() {
+    startWithThreeGroups();
+    hosted.append(ORDERS, 10);
+    hosted.run(() -> hosted.log(ORDERS).roll());
+    produce(ORDERS, 10);
+    produce(ORDERS, 10);
+    assertThat(hosted.log(ORDERS).recoveryPoint()).isEqualTo(20);
+    assertThat(hosted.log(ORDERS).durableEnd()).isEqualTo(80);
+    return LogFiles.file(FOLDER, 60, LogFiles.LOG);
+  }
+
+  @Test
+  void aSegmentWhoseNameWasNotDurableIsCreatedAgain() throws IOException {
+    Path next = journalAcrossARoll();
+    loseTheTail();
+    hosted.run(() -> hosted.disk().delete(next));
+
+    assertThat(DirectoryInspection.of(hosted.disk(), DATA, _ -> {}).findings())
+        .anyMatch(it -> it.toString().contains("is created again from the journal"));
+    hosted.start();
+
+    hosted.verify(ORDERS, 80);
+    assertThat(hosted.log(ORDERS).integrity()).isEqualTo(Integrity.WHOLE);
+  }
+
+  @Test
+  void theVersionKeepsRelease08AwayOnlyWhileASegmentMayNeedToBeCreated() {
+    int versionAt = 11;
+    startWithThreeGroups();
+    assertThat(hosted.content(JOURNAL)[versionAt]).isEqualTo((byte) 1);
+
+    hosted.run(() -> hosted.log(ORDERS).roll());
+    produce(ORDERS, 10);
+    assertThat(hosted.content(JOURNAL)[versionAt]).isEqualTo((byte) 2);
+
+    hosted.runFor(61);
+    assertThat(hosted.content(JOURNAL)[versionAt]).isEqualTo((byte) 1);
+  }
+
+  @Test
+  void aBusyDirectorySyncsEveryTwoMillisecondsAndAnIdleOneAtOnce() {
+    List<TopicPartition> all = createMany(20);
+    long before = hosted.journalFigures().syncs();
+    long begun = hosted.node().clock().nanos();
+    for (int i = 0; i < 2_000; i++) {
+      hosted.append(all.get(i % all.size()), 1);
+      hosted.directories().requestFlush(all.get(i % all.size()));
+      hosted.runNanos(100_000);
+    }
+    long intervals = (hosted.node().clock().nanos() - begun) / 2_000_000;
+    assertThat(hosted.journalFigures().syncs() - before).isBetween(intervals / 2, intervals + 20);
+
+    hosted.settle();
+    hosted.append(all.getFirst(), 1);
+    List<Path> synced = hosted.watchSyncs();
+    hosted.directories().requestFlush(all.getFirst());
+    hosted.runNanos(200_000);
+    assertThat(synced).containsExactly(JOURNAL);
+  }
+
+  @Test
+  void aSteadyLoadOfFullBatchesIsWrittenOnce() {
+    TopicPartition bulk = createMany(1).getFirst();
+    for (int i = 0; i < 1_000; i++) {
+      hosted.append(bulk, 150);
+      hosted.directories().requestFlush(bulk);
+      hosted.runNanos(2_000_000);
+    }
+    hosted.runNanos(20_000_000);
+
+    assertThat(hosted.log(bulk).durableEnd()).isEqualTo(150_000);
+    assertThat(hosted.journalFigures().writtenBytes()).isLessThan(hosted.log(bulk).size() / 20);
   }
 
   private List<Path> syncsOfOneRound(List<TopicPartition> all) {
@@ -166,7 +260,7 @@ class JournalTest {
   @Test
   void aCleanStopLeavesOnlyKafkasFiles() {
     startWithThreeGroups();
-    assertThat(journalFiles()).hasSize(3);
+    assertThat(journalFiles()).hasSize(5);
 
     hosted.stop();
     hosted.powerOff();

@@ -36,6 +36,7 @@ final class FlushProgress {
   private long countedFrom;
 
   private long lastFlushedMs;
+  private long appendedBytes;
   private long bytesSinceFullFlush;
   private int fullFlushes;
   private boolean checkpointAhead;
@@ -103,6 +104,10 @@ final class FlushProgress {
     return lastFlushedMs;
   }
 
+  long appendedBytes() {
+    return appendedBytes;
+  }
+
   long bytesSinceFullFlush() {
     return bytesSinceFullFlush;
   }
@@ -121,6 +126,7 @@ final class FlushProgress {
 
   void onAppend(DiskFile segment, int size, int bytes) {
     pace.onAppend(segment, size, bytes);
+    appendedBytes += bytes;
     bytesSinceFullFlush += bytes;
   }
 

@@ -3,7 +3,7 @@ package io.millrace.log;
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.SegmentManifest;
-import io.millrace.log.journal.Claim;
+import io.millrace.log.journal.ClaimChange;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.runtime.Disk;
@@ -43,15 +43,11 @@ public final class FlushTicket {
   private byte @Nullable [] epochs;
   private boolean lacksEpochs;
 
+  private final long activeOffset;
   private final int activeSize;
+  private final ClaimChange claims;
 
-  // The journal's claim before this flush and after it. One that ends is deleted when its segment
-  // is synced.
-  private final @Nullable Claim formerClaim;
-  private @Nullable Claim claim;
-
-  private FlushTicket(
-      StoredLog log, FlushProgress progress, @Nullable FlushWrites writes, @Nullable Claim claim) {
+  private FlushTicket(StoredLog log, @Nullable FlushWrites writes, ClaimChange claims) {
     this.disk = log.disk;
     this.dir = log.dir();
     this.writes = writes;
@@ -60,8 +56,8 @@ public final class FlushTicket {
     this.firstUndecided = log.firstUndecided();
     this.truncations = log.offsets.truncations();
     this.activeSize = log.segments.active().size();
-    this.formerClaim = progress.journaled().claim();
-    this.claim = claim;
+    this.activeOffset = log.segments.active().baseOffset();
+    this.claims = claims;
     this.syncFolder = log.folder.needsSync() || changesClaim();
     this.syncParent = log.folder.needsParentSync();
   }
@@ -72,8 +68,7 @@ public final class FlushTicket {
   static FlushTicket prepare(
       StoredLog log, FlushProgress progress, boolean full, @Nullable LongSupplier claimIds) {
     FlushWrites writes = full ? new FlushWrites(log, progress) : null;
-    FlushTicket flush =
-        new FlushTicket(log, progress, writes, decideClaim(log, progress, claimIds));
+    FlushTicket flush = new FlushTicket(log, writes, prepareClaims(log, progress, claimIds));
     int first =
         full
             ? progress.firstUnindexed(log.segments)
@@ -101,33 +96,28 @@ public final class FlushTicket {
     return flush;
   }
 
-  /// A claim on the active segment stays: the journal may add entries while this flush runs.
-  static @Nullable Claim decideClaim(
+  static ClaimChange prepareClaims(
       StoredLog log, FlushProgress progress, @Nullable LongSupplier claimIds) {
-    long active = log.segments.active().baseOffset();
-    if (log.isClosed()) {
-      return null;
-    }
-    if (progress.journaled().claims(active)) {
-      return progress.journaled().claim();
-    }
-    // A segment that a power failure leaves empty could be removed by a cleanup before the replay.
-    boolean hasRecords = log.segments.active().size() > 0;
-    return claimIds != null
-            && hasRecords
-            && progress.awaitsSyncs(log.config())
-            && log.damage.isEmpty()
-        ? new Claim(log.dir(), active, claimIds.getAsLong())
-        : null;
+    boolean usesJournal = progress.awaitsSyncs(log.config()) && log.damage.isEmpty();
+    return log.isClosed()
+        ? progress.journaled().prepareClose()
+        : progress
+            .journaled()
+            .prepareChange(
+                log.dir(), log.segments.active().baseOffset(), usesJournal ? claimIds : null);
   }
 
   /// Whether [#run] creates or deletes a claim of the journal.
   public boolean changesClaim() {
-    return !Claim.same(claim, formerClaim);
+    return !claims.isEmpty();
   }
 
-  @Nullable Claim claim() {
-    return claim;
+  ClaimChange claims() {
+    return claims;
+  }
+
+  long activeOffset() {
+    return activeOffset;
   }
 
   int activeSize() {
@@ -227,12 +217,7 @@ public final class FlushTicket {
     }
     // Replacing the epochs has synced the folder.
     boolean folderSynced = epochs != null && !lacksEpochs && !changesClaim();
-    if (changesClaim() && formerClaim != null) {
-      formerClaim.delete(disk);
-    }
-    if (changesClaim() && claim != null && !claim.create(disk, true)) {
-      claim = null;
-    }
+    claims.apply(disk, true);
     if ((syncFolder || !smallFiles.isEmpty()) && !folderSynced) {
       disk.syncDirectory(dir);
     }

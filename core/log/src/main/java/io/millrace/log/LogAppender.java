@@ -302,6 +302,6 @@ final class LogAppender {
     if (!log.disk.exists(segment.path(LogFiles.LOG))) {
       segment.closeFiles();
     }
-    log.folder.onEntriesChanged();
+    log.folder.onRecoverableChange();
   }
 }

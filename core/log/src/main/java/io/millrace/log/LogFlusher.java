@@ -104,19 +104,30 @@ public final class LogFlusher {
     if (flush.lacksEpochs()) {
       log.epochs().markDirty();
     }
+    progress.journaled().onChanged(flush.claims());
     if (flush.truncations() != log.offsets.truncations()) {
       return;
     }
-    progress.journaled().onFlushed(flush.claim(), flush.activeSize());
+    progress.journaled().onFlushed(flush.activeOffset(), flush.activeSize());
     progress.onFlush(
         flush.upToOffset(), flush.firstUndecided(), flush.isFull() && !flush.lacksEpochs());
   }
 
-  /// What the journal has to take so that all is durable; null where that needs a flush.
+  /// The batches that the journal has to take next; null if they need a flush.
   public @Nullable Extent unjournaled() throws IOException {
-    return log.isClosed() || log.folder.isDirty()
+    return log.isClosed() || log.folder.blocksJournal()
         ? null
-        : progress.journaled().uncovered(log.segments.active(), logEndOffset());
+        : progress.journaled().uncovered(log.segments, logEndOffset());
+  }
+
+  /// Whether the next append would wait for a flush, which could be made now instead.
+  public boolean lacksClaims() {
+    return progress.awaitsSyncs(log.config()) && progress.journaled().needsFlush();
+  }
+
+  /// Since the log was opened.
+  public long appendedBytes() {
+    return progress.appendedBytes();
   }
 
   /// Moves the durable end after the journal was synced.
@@ -138,13 +149,14 @@ public final class LogFlusher {
       }
       log.segments.active().endTimeIndex();
       last = prepareFlush(true);
+    } else if (progress.journaled().hasClaims()) {
+      last = prepareFlush(false);
     }
     return last;
   }
 
   private boolean isAsLeft() {
     return log.folder.isUnchanged()
-        && progress.journaled().claim() == null
         && !log.epochs().isDirty(logEndOffset())
         && log.snapshots.pending().isEmpty()
         && (logEndOffset() == 0 || log.snapshots.has(logEndOffset()));

@@ -23,6 +23,7 @@ final class LogFolder {
   private Freshness freshness = Freshness.CURRENT;
   private Freshness markedFreshness = Freshness.CURRENT;
   private boolean dirty;
+  private boolean blocksJournal;
   private boolean parentDirty;
   private boolean metadataUnsynced;
 
@@ -122,12 +123,19 @@ final class LogFolder {
 
   /// A file was created, renamed or deleted.
   void onEntriesChanged() {
+    onRecoverableChange();
+    blocksJournal = true;
+  }
+
+  /// The same for a change that a start repeats if it is lost, so that no acknowledgement waits for
+  /// it: a new last segment, or a new manifest.
+  void onRecoverableChange() {
     dirty = true;
     unchanged = false;
     entryChanges++;
   }
 
-  /// Counts the calls of [#onEntriesChanged].
+  /// Counts the changes of entries.
   int entryChanges() {
     return entryChanges;
   }
@@ -137,14 +145,15 @@ final class LogFolder {
     metadataUnsynced = false;
     parentDirty = false;
     dirty &= entryChanges != syncedChanges;
+    blocksJournal &= dirty;
   }
 
-  /// Whether entries have changed since the last flush began.
-  boolean isDirty() {
-    return dirty;
+  /// Whether acknowledgements need a sync of the folder, and none has begun.
+  boolean blocksJournal() {
+    return blocksJournal;
   }
 
-  /// The same for the folder's own entry.
+  /// Whether the folder's own entry needs a sync, and none has begun.
   boolean isParentDirty() {
     return parentDirty;
   }
@@ -168,6 +177,7 @@ final class LogFolder {
     }
     metadataUnsynced = false;
     dirty = false;
+    blocksJournal = false;
     parentDirty = false;
     flushUnfinished = true;
   }

@@ -291,7 +291,7 @@ public final class SegmentInventory {
       return null;
     }
     unsynced = true;
-    log.folder.onEntriesChanged();
+    log.folder.onRecoverableChange();
     Path path = log.dir().resolve(SegmentManifest.NAME);
     boolean exists = !listed.isEmpty();
     deferred =

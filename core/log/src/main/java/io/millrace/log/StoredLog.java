@@ -193,7 +193,7 @@ final class StoredLog {
   private void startSegment(long baseOffset) throws IOException {
     usage.markActive();
     addSegment(baseOffset);
-    folder.onEntriesChanged();
+    folder.onRecoverableChange();
     stageSnapshot();
     // Recovery trusts the transaction indexes below a snapshot.
     inventory.update();

@@ -2,7 +2,7 @@ package io.millrace.log;
 
 import io.millrace.log.epoch.EpochFile;
 import io.millrace.log.format.LogFiles;
-import io.millrace.log.journal.Claim;
+import io.millrace.log.journal.ClaimChange;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,12 +37,11 @@ public final class VolumeFlush {
   private final int fullFlushes;
   private final int snapshotWrites;
   private final int entryChanges;
+  private final long activeOffset;
   private final int activeSize;
   private final byte @Nullable [] epochs;
 
-  // The journal's claim before this flush and after it, as in [FlushTicket].
-  private final @Nullable Claim formerClaim;
-  private @Nullable Claim claim;
+  private final ClaimChange claims;
 
   VolumeFlush(
       StoredLog log, FlushProgress progress, boolean full, @Nullable LongSupplier claimIds) {
@@ -56,8 +55,8 @@ public final class VolumeFlush {
     this.snapshotWrites = log.snapshots.writes();
     this.entryChanges = log.folder.entryChanges();
     this.activeSize = log.segments.active().size();
-    this.formerClaim = progress.journaled().claim();
-    this.claim = FlushTicket.decideClaim(log, progress, claimIds);
+    this.activeOffset = log.segments.active().baseOffset();
+    this.claims = FlushTicket.prepareClaims(log, progress, claimIds);
     this.epochs =
         full && log.epochs().isDirty(upToOffset)
             ? EpochFile.content(log.epochs(), upToOffset)
@@ -69,11 +68,7 @@ public final class VolumeFlush {
 
   /// Whether [#publish] changes files, which then need a second sync.
   public boolean publishes() {
-    return epochs != null || changesClaim();
-  }
-
-  private boolean changesClaim() {
-    return !Claim.same(claim, formerClaim);
+    return epochs != null || !claims.isEmpty();
   }
 
   public void write() throws IOException {
@@ -94,12 +89,7 @@ public final class VolumeFlush {
   /// The segments and the topic id are durable now, as a change of the claim requires.
   public void publish() throws IOException {
     publishEpochs();
-    if (changesClaim() && formerClaim != null) {
-      formerClaim.delete(log.disk);
-    }
-    if (changesClaim() && claim != null && !claim.create(log.disk, false)) {
-      claim = null;
-    }
+    claims.apply(log.disk, false);
   }
 
   private void publishEpochs() throws IOException {
@@ -122,7 +112,7 @@ public final class VolumeFlush {
   public boolean isCurrent() {
     return !log.isClosed()
         && truncations == log.offsets.truncations()
-        && Claim.same(formerClaim, progress.journaled().claim())
+        && progress.journaled().isCurrent(claims)
         && (writes == null || fullFlushes == progress.fullFlushes());
   }
 
@@ -133,16 +123,15 @@ public final class VolumeFlush {
     }
   }
 
-  /// Deletes the claim of a flush that was overtaken after [#publish]. No entry names it.
+  /// For a flush that was overtaken after [#publish].
   public void discard() throws IOException {
-    if (changesClaim() && claim != null) {
-      claim.delete(log.disk);
-    }
+    claims.discard(log.disk);
   }
 
   public void complete() {
     log.folder.onVolumeSynced(entryChanges);
-    progress.journaled().onFlushed(claim, activeSize);
+    progress.journaled().onChanged(claims);
+    progress.journaled().onFlushed(activeOffset, activeSize);
     if (epochs != null && Arrays.equals(epochs, EpochFile.content(log.epochs(), upToOffset))) {
       log.epochs().markClean(upToOffset);
     }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -156,10 +157,10 @@ class KafkaJudgesTest {
   void itsStartEndsTheJournalsClaims() throws Exception {
     on.append(batch().of(3));
     on.log().updateConfig(on.log().config().with("flush.messages", 1));
-    on.log().flusher().prepareFlush(false, () -> 7).run();
+    on.log().flusher().prepareFlush(false, new AtomicLong()::incrementAndGet).run();
     on.log().abandon();
-    assertThat(files(".journal.deleted")).hasSize(1);
-    assertThat(files(".txnindex")).hasSize(1);
+    assertThat(files(".journal.deleted")).hasSize(2);
+    assertThat(files(".txnindex")).hasSize(2);
     try (var backup = new TransactionIndex(0, files(".txnindex").getFirst().toFile())) {
       assertThat(backup.allAbortedTxns()).isEmpty();
     }

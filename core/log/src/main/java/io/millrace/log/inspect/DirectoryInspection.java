@@ -54,7 +54,7 @@ public final class DirectoryInspection {
 
   private DirectoryReport run() throws IOException {
     LastStop lastStop = LastStop.of(disk, path);
-    JournalReplay.Result journal = journal();
+    JournalReplay.Result journal = journal(lastStop);
     long epoch = CleanShutdown.brokerEpoch(disk, path);
     Map<TopicPartition, Long> points = checkpoint(OffsetCheckpoint.RECOVERY_POINTS);
     Map<TopicPartition, Long> starts = checkpoint(OffsetCheckpoint.LOG_START_OFFSETS);
@@ -80,8 +80,8 @@ public final class DirectoryInspection {
         path, lastStop, epoch, usable, disk.totalBytes(path), partitions, findings);
   }
 
-  private JournalReplay.Result journal() throws IOException {
-    JournalReplay.Result journal = JournalReplay.inspect(disk, path);
+  private JournalReplay.Result journal(LastStop lastStop) throws IOException {
+    JournalReplay.Result journal = JournalReplay.inspect(disk, path, lastStop);
     Path file = path.resolve(Journal.FILE);
     if (journal.state() == JournalReplay.State.DAMAGED) {
       findings.add(Finding.note(file, "is damaged; the next start replays its valid entries"));
@@ -90,6 +90,14 @@ public final class DirectoryInspection {
           Finding.note(
               file,
               "is replayed by the next start. Logs with records in it: " + journal.spans().size()));
+    }
+    for (Path segment : journal.spans().keySet()) {
+      if (!disk.exists(segment)) {
+        findings.add(
+            Finding.mended(
+                segment,
+                "is created again from the journal. Start Millrace before Kafka, which would lose it"));
+      }
     }
     return journal;
   }

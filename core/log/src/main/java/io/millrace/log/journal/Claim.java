@@ -10,10 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/// Permits the journal to be replayed into one segment. Stored as two files beside that segment,
-/// either of which is enough.
+/// Permits the journal to be replayed into one segment. Stored as two files in the log's folder,
+/// either of which is enough. The entries name the segment, so a claim can be older than it.
 ///
 /// The files are durable before the first entry names the claim. They are deleted before the
 /// segment is truncated or replaced, and they leave with a folder that is deleted or moved.
@@ -21,14 +20,13 @@ import org.jspecify.annotations.Nullable;
 /// A log that Kafka has opened must never be replayed into, so both files have names that Kafka
 /// removes at startup. Operators remove such files too, but no usual cleanup matches both:
 ///
-/// - The marker is empty and ends with `.deleted`. Earlier releases write and read only this file.
+/// - The marker is empty and ends with `.deleted`.
 /// - The backup is not empty. It is named like the transaction index of a segment whose base offset
 ///   no log reaches.
 ///
 /// @param folder of the partition
-/// @param segmentOffset base offset of the segment
 /// @param id never used twice
-public record Claim(Path folder, long segmentOffset, long id) {
+public record Claim(Path folder, long id) {
 
   private static final String SUFFIX = ".journal" + LogFiles.DELETED;
 
@@ -45,12 +43,12 @@ public record Claim(Path folder, long segmentOffset, long id) {
             && LogFiles.offsetOf(name) >= FIRST_BACKUP_OFFSET);
   }
 
-  public static boolean same(@Nullable Claim one, @Nullable Claim other) {
-    return one == null ? other == null : other != null && one.id == other.id;
+  private Path marker() {
+    return LogFiles.file(folder, 0, markerSuffix());
   }
 
-  private Path marker() {
-    return LogFiles.file(folder, segmentOffset, "." + HexFormat.of().toHexDigits(id) + SUFFIX);
+  private String markerSuffix() {
+    return "." + HexFormat.of().toHexDigits(id) + SUFFIX;
   }
 
   private Path backup() {
@@ -58,21 +56,19 @@ public record Claim(Path folder, long segmentOffset, long id) {
         folder, FIRST_BACKUP_OFFSET + (id & BACKUP_ID_MASK), LogFiles.TRANSACTION_INDEX);
   }
 
-  Path segment() {
-    return LogFiles.file(folder, segmentOffset, LogFiles.LOG);
-  }
-
-  /// Whether the claim and its segment exist, given the names of all files in the folder.
+  /// Whether the claim exists, given the names of all files in the folder. A stored marker may
+  /// begin with any offset.
   boolean isAmong(List<String> names) {
-    List<Path> files = names.stream().map(folder::resolve).toList();
-    return files.contains(segment()) && (files.contains(marker()) || files.contains(backup()));
+    String suffix = markerSuffix();
+    return names.contains(String.valueOf(backup().getFileName()))
+        || names.stream().anyMatch(name -> name.endsWith(suffix));
   }
 
   /// Durable with the next sync of the folder. Blocks.
   ///
   /// @param sync false if the caller syncs the whole volume instead
   /// @return false on a full disk, where the log goes on without the journal (J8)
-  public boolean create(Disk disk, boolean sync) throws IOException {
+  boolean create(Disk disk, boolean sync) throws IOException {
     try {
       disk.open(marker()).release();
       writeBackup(disk, sync);
@@ -97,7 +93,7 @@ public record Claim(Path folder, long segmentOffset, long id) {
   }
 
   /// Durable with the next sync of the folder.
-  public void delete(Disk disk) throws IOException {
+  void delete(Disk disk) throws IOException {
     disk.delete(backup());
     disk.delete(marker());
   }

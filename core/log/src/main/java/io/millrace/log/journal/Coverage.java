@@ -7,50 +7,97 @@ import io.millrace.log.segment.Segment;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// How far the journal has made one log durable. Under the log's guard.
+/// How far one log is durable, and the [Claim]s with which the journal continues from there. Under
+/// the log's guard.
 ///
-/// Only a flush gives a log a [Claim], for its active segment. So all before the journal's first
-/// entry is durable, and so are the names of segment and folder.
+/// ```
+///  spare  --the journal takes the first batches of a segment-->   bound to that segment
+///  bound  --a flush has synced the segment, after its roll-->     deleted
+/// ```
+///
+/// Only a flush creates claims: enough for the active segment and the next one, so that neither a
+/// first write nor a roll waits for a flush. It also makes the folder and the topic id durable.
 public final class Coverage {
 
-  private @Nullable Claim claim;
+  private static final long NO_SEGMENT = -1;
 
-  /// The claimed segment is durable up to here, by the journal or by itself.
+  private record Binding(Claim claim, long segmentOffset) {}
+
+  private final List<Claim> spare = new ArrayList<>(0);
+  private final List<Binding> bound = new ArrayList<>(0);
+
+  /// The claims of the latest flush that has not completed. Their files may exist.
+  private List<Claim> unconfirmed = List.of();
+
+  /// Counts the completed flushes that have changed the claims.
+  private int generation;
+
+  // The log is durable up to this place, in the journal or in its segments.
+  private long segmentOffset = NO_SEGMENT;
   private int position;
 
   private long endOffset;
-
-  /// The claim's file may be gone, and may come back: a withdrawal was begun.
-  private boolean withdrawn;
-
-  public @Nullable Claim claim() {
-    return claim;
-  }
 
   /// Everything below is in the journal or synced.
   public long endOffset() {
     return endOffset;
   }
 
-  public boolean claims(long segmentOffset) {
-    return claim != null && !withdrawn && claim.segmentOffset() == segmentOffset;
+  public boolean hasClaims() {
+    return !spare.isEmpty() || !bound.isEmpty() || !unconfirmed.isEmpty();
   }
 
-  /// What the journal lacks of the active segment; null where it has no claim on it.
-  public @Nullable Extent uncovered(Segment active, long logEndOffset) throws IOException {
-    if (claim == null || !claims(active.baseOffset())) {
+  /// Whether only a flush can give the journal a place to continue from.
+  public boolean needsFlush() {
+    return segmentOffset == NO_SEGMENT || (spare.isEmpty() && bound.isEmpty());
+  }
+
+  /// The batches that the journal must take next, from one segment; null if it has no claim for it.
+  public @Nullable Extent uncovered(LogSegments segments, long logEndOffset) throws IOException {
+    if (segments.at(segmentOffset) == null) {
       return null;
     }
-    DiskFile file = active.file();
+    int index = segments.floor(segmentOffset);
+    if (position == segments.get(index).size() && index + 1 < segments.count()) {
+      segmentOffset = segments.get(++index).baseOffset();
+      position = 0;
+    }
+    Claim claim = claimOn(segmentOffset);
+    if (claim == null && !spare.isEmpty()) {
+      claim = spare.removeLast();
+      bound.add(new Binding(claim, segmentOffset));
+    }
+    if (claim == null) {
+      return null;
+    }
+    Segment segment = segments.get(index);
+    DiskFile file = segment.file();
     file.retain();
-    return new Extent(claim, file, position, active.size() - position, logEndOffset);
+    int length = segment.size() - position;
+    return new Extent(
+        claim, segmentOffset, file, position, length, segments.endOffset(index, logEndOffset));
   }
 
-  /// The journal has synced an extent. It counts for nothing where its claim has ended meanwhile.
+  private @Nullable Claim claimOn(long segment) {
+    for (int i = 0; i < bound.size(); i++) {
+      if (bound.get(i).segmentOffset == segment) {
+        return bound.get(i).claim;
+      }
+    }
+    return null;
+  }
+
+  /// The journal has synced an extent. It is ignored if a truncation or a flush has passed it.
   public void onJournaled(Extent extent) {
-    if (holds(extent.claim())) {
+    Claim claim = claimOn(segmentOffset);
+    if (claim != null && claim.id() == extent.claim().id()) {
       check(
           extent.position() <= position, "J1: an acknowledgement after bytes that are not durable");
       position = Math.max(position, extent.position() + extent.length());
@@ -58,21 +105,65 @@ public final class Coverage {
     }
   }
 
-  /// A flush has synced the active segment up to `size`, and left this claim on it.
-  public void onFlushed(@Nullable Claim left, int size) {
-    position = left != null && holds(left) ? Math.max(position, size) : size;
-    claim = left;
-    withdrawn = false;
+  /// For a flush of all segments. A claim on the active one stays, because the journal may add
+  /// entries while that flush runs.
+  ///
+  /// @param ids null if the log gets no new claims
+  public ClaimChange prepareChange(Path folder, long activeOffset, @Nullable LongSupplier ids) {
+    List<Claim> created = new ArrayList<>(0);
+    int wanted = claimOn(activeOffset) == null ? 2 : 1;
+    while (ids != null && spare.size() + created.size() < wanted) {
+      created.add(new Claim(folder, ids.getAsLong()));
+    }
+    if (!created.isEmpty()) {
+      unconfirmed = List.copyOf(created);
+    }
+    List<Claim> ended =
+        bound.stream().filter(it -> it.segmentOffset < activeOffset).map(Binding::claim).toList();
+    return new ClaimChange(generation, ended, created);
   }
 
-  private boolean holds(Claim other) {
-    return !withdrawn && Claim.same(claim, other);
+  /// For the last flush of a closed log (J7).
+  public ClaimChange prepareClose() {
+    List<Claim> all =
+        Stream.of(bound.stream().map(Binding::claim).toList(), spare, unconfirmed)
+            .flatMap(List::stream)
+            .toList();
+    return new ClaimChange(generation, all, List.of());
+  }
+
+  /// Whether no other flush has changed the claims since this change was prepared.
+  public boolean isCurrent(ClaimChange change) {
+    return change.generation() == generation;
+  }
+
+  /// The change is durable.
+  public void onChanged(ClaimChange change) {
+    if (!change.isEmpty()) {
+      generation++;
+      bound.removeIf(it -> change.ended().contains(it.claim));
+      spare.addAll(change.created());
+      if (unconfirmed.equals(change.created())) {
+        unconfirmed = List.of();
+      }
+    }
+  }
+
+  /// A flush has synced all segments, and the last one up to `size`.
+  public void onFlushed(long activeOffset, int size) {
+    if (activeOffset > segmentOffset || (activeOffset == segmentOffset && size > position)) {
+      segmentOffset = activeOffset;
+      position = size;
+    }
   }
 
   /// Another file, complete and synced, is about to get the name of this segment.
-  public void onReplacing(Disk disk, long segmentOffset) throws IOException {
-    if (claim != null && claim.segmentOffset() == segmentOffset) {
+  public void onReplacing(Disk disk, long replacedOffset) throws IOException {
+    if (claimOn(replacedOffset) instanceof Claim claim) {
       claim.delete(disk);
+    }
+    if (replacedOffset == segmentOffset) {
+      segmentOffset = NO_SEGMENT;
     }
   }
 
@@ -80,16 +171,21 @@ public final class Coverage {
   ///
   /// @return an offset below which the segments are synced
   public long withdraw(Disk disk, LogSegments segments) throws IOException {
-    Claim ending = claim;
-    if (ending != null) {
-      Segment segment = segments.at(ending.segmentOffset());
-      if (segment != null) {
+    segmentOffset = NO_SEGMENT;
+    for (Binding binding : bound) {
+      if (segments.at(binding.segmentOffset) instanceof Segment segment) {
         segment.file().sync();
       }
-      withdrawn = true;
-      ending.delete(disk);
-      disk.syncDirectory(ending.folder());
-      claim = null;
+    }
+    // After a failure, the files may be gone and may come back. No entry must name them again.
+    List<Binding> ending = List.copyOf(bound);
+    bound.replaceAll(it -> new Binding(it.claim, Long.MIN_VALUE));
+    for (Binding binding : ending) {
+      binding.claim.delete(disk);
+    }
+    if (!ending.isEmpty()) {
+      disk.syncDirectory(ending.getFirst().claim.folder());
+      bound.clear();
     }
     long synced = endOffset;
     endOffset = 0;

@@ -2,8 +2,10 @@ package io.millrace.log.journal;
 
 import io.millrace.runtime.DiskFile;
 
-/// The batches at a log's end that are not durable yet.
+/// The batches at a segment's end that are not durable yet.
 ///
-/// @param file the claim's segment, retained for whoever asked for the extent
+/// @param segmentOffset base offset of the segment
+/// @param file the segment, retained for whoever asked for the extent
 /// @param endOffset the offset behind the last batch
-public record Extent(Claim claim, DiskFile file, int position, int length, long endOffset) {}
+public record Extent(
+    Claim claim, long segmentOffset, DiskFile file, int position, int length, long endOffset) {}

@@ -58,7 +58,7 @@ final class Group {
     Claim claim = extent.claim();
     byte[] name = String.valueOf(claim.folder().getFileName()).getBytes(StandardCharsets.UTF_8);
     bytes.clear().position(length).put((byte) name.length).put(name);
-    bytes.putLong(claim.segmentOffset()).putLong(claim.id());
+    bytes.putLong(extent.segmentOffset()).putLong(claim.id());
     bytes.putInt(extent.position()).putInt(extent.length());
     int from = bytes.position();
     int end = from + extent.length();
@@ -119,7 +119,7 @@ final class Group {
   @FunctionalInterface
   interface Entries {
     /// @param batches lent
-    void on(Claim claim, int position, ByteBuffer batches) throws IOException;
+    void on(Claim claim, long segmentOffset, int position, ByteBuffer batches) throws IOException;
   }
 
   static void read(ByteBuffer stored, Path directory, Entries entries) throws IOException {
@@ -128,10 +128,11 @@ final class Group {
       byte[] name = new byte[Byte.toUnsignedInt(rest.get())];
       rest.get(name);
       Path folder = directory.resolve(new String(name, StandardCharsets.UTF_8));
-      Claim claim = new Claim(folder, rest.getLong(), rest.getLong());
+      long segmentOffset = rest.getLong();
+      Claim claim = new Claim(folder, rest.getLong());
       int position = rest.getInt();
       int length = rest.getInt();
-      entries.on(claim, position, rest.slice(rest.position(), length));
+      entries.on(claim, segmentOffset, position, rest.slice(rest.position(), length));
       rest.position(rest.position() + length);
     }
   }

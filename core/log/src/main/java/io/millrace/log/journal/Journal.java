@@ -31,7 +31,11 @@ public final class Journal {
   private final long id;
   private final long ringBytes;
   private final Group group;
+  private Header header;
   private long sequence;
+
+  /// The latest group with the first batch of a segment.
+  private long lastBeginning = -1;
 
   // Both count bytes since the file was made. Groups between them are needed.
   private long tail;
@@ -45,6 +49,7 @@ public final class Journal {
     this.file = file;
     this.id = id;
     this.ringBytes = ringBytes;
+    this.header = new Header(id, ringBytes, 0, false);
     this.group = new Group(Group.padded((int) Math.min(Group.MAX_BYTES, ringBytes / 4)));
   }
 
@@ -64,7 +69,7 @@ public final class Journal {
           file.sync();
         }
       }
-      new Header(id, ringBytes, 0).write(file);
+      new Header(id, ringBytes, 0, false).write(file);
       disk.rename(file.path(), directory.resolve(FILE));
       file.renamed(directory.resolve(FILE));
       disk.syncDirectory(directory);
@@ -123,10 +128,15 @@ public final class Journal {
   ///
   /// @return false where the log has to sync its segment: the extent is large, or the ring is full
   public boolean add(Extent extent) throws IOException {
-    return extent.length() > 0
-        && extent.length() <= maxExtentBytes()
-        && hasRoom()
-        && group.add(extent);
+    boolean added =
+        extent.length() > 0
+            && extent.length() <= maxExtentBytes()
+            && hasRoom()
+            && group.add(extent);
+    if (added && extent.position() == 0) {
+      lastBeginning = sequence;
+    }
+    return added;
   }
 
   /// J4.
@@ -144,6 +154,11 @@ public final class Journal {
     int length = blocks.remaining();
     check(usedBytes() + length <= ringBytes, "J4: a commit overwrites a group that is needed");
     check(head % ringBytes + length <= ringBytes, "J9: a group wraps around");
+    if (lastBeginning == sequence && !header.beginsSegments()) {
+      Header raised = new Header(id, ringBytes, header.firstSequence(), true);
+      raised.writeCopy(file, 0);
+      header = raised;
+    }
     file.write(blocks, Header.BYTES + head % ringBytes);
     file.sync();
     sequence++;
@@ -167,7 +182,9 @@ public final class Journal {
   /// The segments of all groups before the mark are synced: their room may be used again.
   public void trim(Mark mark) throws IOException {
     check(tail <= mark.bytes() && mark.bytes() <= head, "J4: a trim outside the used space");
-    new Header(id, ringBytes, mark.sequence()).write(file);
+    Header trimmed = new Header(id, ringBytes, mark.sequence(), lastBeginning >= mark.sequence());
+    trimmed.write(file);
+    header = trimmed;
     tail = mark.bytes();
   }
 

@@ -1,6 +1,8 @@
 package io.millrace.log.journal;
 
 import io.millrace.log.format.BatchHeader;
+import io.millrace.log.format.LogFiles;
+import io.millrace.log.shutdown.LastStop;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.DiskFile;
 import io.millrace.runtime.Volume;
@@ -8,8 +10,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Reads the journal that a process has left behind. Used once; blocks.
 ///
@@ -53,14 +58,26 @@ public final class JournalReplay {
     }
   }
 
+  /// The segment of a claim.
+  private enum Target {
+    PRESENT,
+    /// A power failure may have undone its creation. Its first entry creates it again.
+    MISSING,
+    /// The claim has ended, or the segment was deleted (J3).
+    VOID
+  }
+
   private final Disk disk;
   private final Path directory;
   private final boolean writes;
-  private final Map<Long, Boolean> standing = new LinkedHashMap<>();
+  private final boolean createsSegments;
+  private final Map<Long, Target> targets = new LinkedHashMap<>();
+  private final Set<Path> changedFolders = new TreeSet<>();
   private final Map<Long, DiskFile> segments = new LinkedHashMap<>();
   private final Map<Path, Span> spans = new TreeMap<>();
 
-  private JournalReplay(Disk disk, Path directory, boolean writes) {
+  private JournalReplay(Disk disk, Path directory, boolean writes, LastStop lastStop) {
+    this.createsSegments = lastStop == LastStop.UNKNOWN;
     this.disk = disk;
     this.directory = directory;
     this.writes = writes;
@@ -68,13 +85,13 @@ public final class JournalReplay {
 
   /// Writes all entries into their segments, and syncs those. It never compares first: after a
   /// failed sync the page cache shows what the device lacks.
-  public static Result replay(Disk disk, Path directory) throws IOException {
-    return new JournalReplay(disk, directory, true).run();
+  public static Result replay(Disk disk, Path directory, LastStop lastStop) throws IOException {
+    return new JournalReplay(disk, directory, true, lastStop).run();
   }
 
   /// Tells what [#replay] would do, and changes nothing.
-  public static Result inspect(Disk disk, Path directory) throws IOException {
-    return new JournalReplay(disk, directory, false).run();
+  public static Result inspect(Disk disk, Path directory, LastStop lastStop) throws IOException {
+    return new JournalReplay(disk, directory, false, lastStop).run();
   }
 
   private Result run() throws IOException {
@@ -86,7 +103,13 @@ public final class JournalReplay {
     try {
       Header header = Header.read(file);
       boolean whole = header != null && readRing(file, header);
-      syncSegments();
+      if (header != null && !changedFolders.isEmpty()) {
+        // In a ring, later entries of a segment can lie before its first.
+        readRing(file, header);
+      }
+      if (writes) {
+        syncSegments();
+      }
       return new Result(whole ? State.WHOLE : State.DAMAGED, spans);
     } finally {
       file.release();
@@ -99,6 +122,9 @@ public final class JournalReplay {
     if (volume == null || !spans.keySet().stream().allMatch(volume::holds) || !volume.sync()) {
       for (DiskFile segment : segments.values()) {
         segment.sync();
+      }
+      for (Path folder : changedFolders) {
+        disk.syncDirectory(folder);
       }
     }
   }
@@ -129,30 +155,49 @@ public final class JournalReplay {
     return found == expected && end == Header.BYTES + header.ringBytes();
   }
 
-  private void onEntry(Claim claim, int position, ByteBuffer batches) throws IOException {
-    if (!stands(claim)) {
+  private void onEntry(Claim claim, long segmentOffset, int position, ByteBuffer batches)
+      throws IOException {
+    Target target = targets.get(claim.id());
+    if (target == null) {
+      target = findTarget(claim, segmentOffset);
+    }
+    if (target == Target.MISSING && position == 0) {
+      target = Target.PRESENT;
+      changedFolders.add(claim.folder());
+    }
+    targets.put(claim.id(), target);
+    if (target != Target.PRESENT) {
       return;
     }
-    spans.merge(claim.segment(), Span.of(position, batches), Span::with);
+    Path path = LogFiles.file(claim.folder(), segmentOffset, LogFiles.LOG);
+    spans.merge(path, Span.of(position, batches), Span::with);
     if (writes) {
       DiskFile segment = segments.get(claim.id());
       if (segment == null) {
         // The trash may have linked the segment before these batches reached the device.
-        segment = disk.openInPlace(claim.segment());
+        segment = disk.openInPlace(path);
         segments.put(claim.id(), segment);
       }
       segment.write(batches, position);
     }
   }
 
-  /// J3. Retention takes a segment and leaves its claim to the next flush. The folder is listed,
-  /// since that fails where the device does: no error may pass for a missing file.
-  private boolean stands(Claim claim) throws IOException {
-    Boolean stands = standing.get(claim.id());
-    if (stands == null) {
-      stands = disk.isDirectory(claim.folder()) && claim.isAmong(disk.list(claim.folder()));
-      standing.put(claim.id(), stands);
+  /// Retention takes a log's first segments, and leaves their claims to the next flush. The folder
+  /// is listed, since that fails where the device does: no error may pass for a missing file.
+  private Target findTarget(Claim claim, long segmentOffset) throws IOException {
+    List<String> names = disk.isDirectory(claim.folder()) ? disk.list(claim.folder()) : List.of();
+    if (!claim.isAmong(names)) {
+      return Target.VOID;
     }
-    return stands;
+    if (names.contains(LogFiles.name(segmentOffset, LogFiles.LOG))) {
+      return Target.PRESENT;
+    }
+    long firstOffset =
+        names.stream()
+            .filter(name -> LogFiles.is(name, LogFiles.LOG))
+            .mapToLong(LogFiles::offsetOf)
+            .min()
+            .orElse(segmentOffset);
+    return createsSegments && firstOffset <= segmentOffset ? Target.MISSING : Target.VOID;
   }
 }

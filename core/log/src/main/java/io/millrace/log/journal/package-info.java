@@ -8,14 +8,15 @@
 /// ```
 ///  .millrace_journal   | header | header | group | group  | group | …      blocks of 4 KiB, a ring
 ///                                            |
-///                                            entry: claim, position, batches
-///                                                     |
+///                                            entry: segment, claim, position, batches
+///                                                              |
 ///  orders-0/00000000000000000000.<claim>.journal.deleted                  and its backup
 /// ```
 ///
 /// An entry counts as long as a file of its [Claim] exists. While it does, the segment only grows.
-/// So an entry can be replayed at any time, in any order, and any number of times. The journal
-/// needs no records of truncations, compactions, deletions or moves.
+/// Its name need not be durable: after a power failure, its first entry creates it again. So an
+/// entry can be replayed at any time, in any order, and any number of times. The journal needs no
+/// records of truncations, compactions, deletions or moves.
 ///
 /// Invariants:
 ///

@@ -84,6 +84,10 @@ public final class FetchWindow {
     }
   }
 
+  boolean isShortLink() {
+    return shortLink;
+  }
+
   long roundTripNanos() {
     return roundTripNanos;
   }

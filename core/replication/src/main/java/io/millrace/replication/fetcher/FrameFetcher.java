@@ -9,6 +9,7 @@ import io.millrace.replication.frame.Row;
 import io.millrace.runtime.EventLoop;
 import io.millrace.runtime.Invariant;
 import io.millrace.runtime.Mailbox;
+import io.millrace.runtime.Timer;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,7 +29,9 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// An open stream always has a request in flight. On a short link that is the only one, so the
-/// leader's next frame grows until the previous one is acknowledged.
+/// leader's next frame grows until the previous one is acknowledged. A small frame that needs a
+/// sync is acknowledged after it: the request is held, briefly, and then carries the synced
+/// offsets.
 final class FrameFetcher implements LeaderConnection.Owner {
 
   private static final Logger LOG = LoggerFactory.getLogger(FrameFetcher.class);
@@ -36,6 +39,12 @@ final class FrameFetcher implements LeaderConnection.Owner {
   /// While batches keep coming, a deferred high watermark waits so long for the next batches of its
   /// partition, with which it needs no visit of its own.
   private static final long MAX_DEFERRAL_NANOS = 200_000_000L;
+
+  /// A slower sync gets a request of its own. This covers the pacing of a busy journal.
+  private static final long MAX_HOLD_NANOS = Long.getLong("x.hold", 3_000_000L);
+
+  /// After a larger frame, the next one is transferred during the sync.
+  private static final int MAX_HELD_FRAME_BYTES = Integer.getInteger("x.held", 64 << 10);
 
   private enum State {
     CLOSED,
@@ -73,8 +82,14 @@ final class FrameFetcher implements LeaderConnection.Owner {
   private boolean owesAcknowledgement;
   private boolean hasFallbacks;
 
+  /// The partitions whose sync the next request waits for.
+  private final ArrayList<FramedPartition> syncing = new ArrayList<>();
+
+  /// Ends that wait; null if no request is held.
+  private @Nullable Timer hold;
+
   // Of the frame that is being processed.
-  private boolean hasRecords;
+  private int recordBytes;
   private int visitsLeft;
 
   FrameFetcher(
@@ -174,6 +189,9 @@ final class FrameFetcher implements LeaderConnection.Owner {
       close();
       return;
     }
+    if (isHeld()) {
+      return;
+    }
     if (inFlight == 0
         || owesAcknowledgement
         || request.hasCommands()
@@ -185,6 +203,35 @@ final class FrameFetcher implements LeaderConnection.Owner {
     pipeline.schedulePacedRequest();
   }
 
+  private boolean isHeld() {
+    while (!syncing.isEmpty()
+        && !(isCurrent(syncing.getLast()) && syncing.getLast().awaitsSync())) {
+      syncing.removeLast();
+    }
+    if (syncing.isEmpty()
+        || pipeline.inFlight() > 0
+        || recordBytes > MAX_HELD_FRAME_BYTES
+        || !pipeline.window().isShortLink()) {
+      releaseHold();
+    } else if (hold == null) {
+      hold = fetcher.loop().schedule(MAX_HOLD_NANOS, this::onHoldTimeout);
+    }
+    return hold != null;
+  }
+
+  private void onHoldTimeout() {
+    releaseHold();
+    maybeSend();
+  }
+
+  private void releaseHold() {
+    syncing.clear();
+    if (hold != null) {
+      hold.cancel();
+      hold = null;
+    }
+  }
+
   @Override
   public boolean onResponse(long requestNumber, ByteBuffer body) {
     boolean hasFrame = reader.open(body, requestNumber);
@@ -192,7 +239,8 @@ final class FrameFetcher implements LeaderConnection.Owner {
       connection.fail(reader.error().name());
     } else if (hasFrame) {
       connection.onSuccess(reader.heldNanos());
-      hasRecords = false;
+      recordBytes = 0;
+      releaseHold();
       return onNextSlice(requestNumber, body);
     } else if (state == State.OPENING) {
       close();
@@ -229,16 +277,16 @@ final class FrameFetcher implements LeaderConnection.Owner {
       if (framed != null) {
         processRow(framed, body);
       }
-      hasRecords |= row.length > 0;
+      recordBytes += row.length;
       if (visitsLeft == 0) {
         return false;
       }
     }
     long nowNanos = pipeline.receivedNanos();
-    if (hasRecords) {
+    if (recordBytes > 0) {
       pipeline.window().onRecords(nowNanos);
     }
-    if (!hasRecords || nowNanos - lastAppliedNanos >= MAX_DEFERRAL_NANOS) {
+    if (recordBytes == 0 || nowNanos - lastAppliedNanos >= MAX_DEFERRAL_NANOS) {
       lastAppliedNanos = nowNanos;
       boolean applying = dueHighWatermarks > 0;
       dueHighWatermarks = deferred.size();
@@ -267,8 +315,10 @@ final class FrameFetcher implements LeaderConnection.Owner {
       } else if (row.length > 0 && fetched.appendWaitNanos >= DiskWaits.SHORTEST_NANOS) {
         fallBack(framed, Fallback.STORAGE);
         fetcher.delay(framed.followed, fetched.appendWaitNanos);
+      } else if (row.length > 0 && framed.syncs()) {
+        syncing.add(framed);
       } else {
-        owesAcknowledgement |= row.length > 0 && !framed.syncs();
+        owesAcknowledgement |= row.length > 0;
       }
     }
   }
@@ -329,6 +379,7 @@ final class FrameFetcher implements LeaderConnection.Owner {
         fallBack(framed, Fallback.DISCONNECTED);
       }
     }
+    releaseHold();
     slots.clear();
     leftSlots.clear();
     deferred.clear();

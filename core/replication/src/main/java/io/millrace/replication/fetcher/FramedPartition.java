@@ -76,6 +76,11 @@ final class FramedPartition {
     return syncs;
   }
 
+  /// Whether it has appended batches that it has not reported as synced.
+  boolean awaitsSync() {
+    return syncedOffset < logEndOffset;
+  }
+
   /// Adds a STATUS command if the slot differs from the last report.
   void reportStatus(FrameRequest request) {
     long synced = slot.syncedOffset();

@@ -58,7 +58,7 @@ final class DurabilityMutants {
         Mutant.of(
                 "a sync of the volume creates no claims",
                 READER + "power",
-                in("log.VolumeFlush", "publish").takes("Claim.create", true))
+                in("log.VolumeFlush", "publish").doesNotCall("ClaimChange.apply"))
             .caught(7, Mutant.LOST));
   }
 }
