@@ -26,16 +26,13 @@ import org.jspecify.annotations.Nullable;
 /// A thread of its own copies what the waiting logs lack, syncs once, and ends their waits. What is
 /// appended meanwhile is the next group, which [SyncPacing] may delay. Thread and file are made
 /// with the first log that syncs. A log that the journal cannot take syncs its segment instead
-/// (J8), and so does one that takes bulk data, which is then written once.
+/// (J8), and so does one that takes [BulkWrites].
 ///
 /// When half of the ring is used, a worker syncs the segments behind it, and that part is trimmed.
 final class DirectoryJournal {
 
   /// The journal takes one part in so many of the volume's free room, at most.
   private static final int SHARE_OF_ROOM = 16;
-
-  /// A smaller extent is journaled even from a bulk log. The Java producer's full batch is larger.
-  private static final int MIN_BULK_BYTES = Integer.getInteger("x.min", 12 << 10);
 
   private final World world;
   private final LogDirectory directory;
@@ -63,6 +60,7 @@ final class DirectoryJournal {
   private final Set<LogEntry> journaled = new LinkedHashSet<>();
 
   private final SyncPacing pacing = new SyncPacing();
+  private final BulkWrites bulk = new BulkWrites();
   private @Nullable EarlyClaims earlyClaims;
   private int groupRequests;
   private boolean trimming;
@@ -348,7 +346,8 @@ final class DirectoryJournal {
     }
     Extent extent = unsynced.extent;
     try {
-      if ((entry.writeRate.isBulk() && extent.length() >= MIN_BULK_BYTES)
+      boolean fewFlushes = flushes.isShort(entry.hosted.partition());
+      if (bulk.bypassesJournal(extent.length(), fewFlushes, world.clock().nanos())
           || !journal().add(extent)) {
         return false;
       }
@@ -365,8 +364,7 @@ final class DirectoryJournal {
   }
 
   /// Under the log's guard.
-  private Unsynced unsyncedOf(LogEntry entry, PartitionLog log) throws IOException {
-    entry.writeRate.update(log.flusher().appendedBytes(), world.clock().nanos());
+  private static Unsynced unsyncedOf(LogEntry entry, PartitionLog log) throws IOException {
     boolean durable = log.durableEnd() == log.logEndOffset();
     Extent extent = durable || entry.moving ? null : log.flusher().unjournaled();
     return new Unsynced(durable, extent, log.logEndOffset());

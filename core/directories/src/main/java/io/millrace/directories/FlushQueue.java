@@ -26,6 +26,8 @@ final class FlushQueue {
 
   static final int RUNNERS = 32;
 
+  private static final int FEW_LOGS = 8;
+
   /// The two ways to make logs durable.
   interface Syncs {
 
@@ -76,6 +78,13 @@ final class FlushQueue {
       syncs.flushTogether(partitions, () -> {});
     } else {
       partitions.forEach(this::request);
+    }
+  }
+
+  /// Whether few logs are being synced, or this one is among them.
+  boolean isShort(TopicPartition partition) {
+    synchronized (guard) {
+      return runners < FEW_LOGS || underWay.containsKey(partition);
     }
   }
 

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class LogEntry {
   final HostedLog hosted;
   final DirectoryJournal journal;
-  final WriteRate writeRate = new WriteRate();
   volatile @Nullable LogOwner owner;
 
   /// Held while files are synced or the folder is renamed; taken before the log's guard.

@@ -8,12 +8,12 @@ package io.millrace.directories;
 final class SyncPacing {
 
   /// Bounds the syncs of a directory at 4,000 a second.
-  static final long MIN_INTERVAL_NANOS = 250_000;
+  private static final long MIN_INTERVAL_NANOS = 250_000;
 
   /// A fifth of the latency budget of 10 ms.
-  static final long MAX_INTERVAL_NANOS = Long.getLong("x.max", 2_000_000);
+  private static final long MAX_INTERVAL_NANOS = 2_000_000;
 
-  private static final long NANOS_PER_FURTHER_APPEND = Long.getLong("x.step", 1_000_000);
+  private static final long NANOS_PER_FURTHER_APPEND = Long.getLong("x.step", 2_000_000);
 
   /// The cost of a larger append is mostly its bytes, so waiting would save little.
   private static final int MAX_SMALL_APPEND_BYTES = 8 << 10;
@@ -38,7 +38,7 @@ final class SyncPacing {
 
   /// Whether another append is likely to arrive before the next sync is due.
   boolean isBusy() {
-    return furtherAppends >= 1;
+    return furtherAppends * NANOS_PER_FURTHER_APPEND >= MAX_INTERVAL_NANOS;
   }
 
   long delayNanos(long nowNanos) {

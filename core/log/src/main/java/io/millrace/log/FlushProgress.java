@@ -36,7 +36,6 @@ final class FlushProgress {
   private long countedFrom;
 
   private long lastFlushedMs;
-  private long appendedBytes;
   private long bytesSinceFullFlush;
   private int fullFlushes;
   private boolean checkpointAhead;
@@ -104,10 +103,6 @@ final class FlushProgress {
     return lastFlushedMs;
   }
 
-  long appendedBytes() {
-    return appendedBytes;
-  }
-
   long bytesSinceFullFlush() {
     return bytesSinceFullFlush;
   }
@@ -126,7 +121,6 @@ final class FlushProgress {
 
   void onAppend(DiskFile segment, int size, int bytes) {
     pace.onAppend(segment, size, bytes);
-    appendedBytes += bytes;
     bytesSinceFullFlush += bytes;
   }
 

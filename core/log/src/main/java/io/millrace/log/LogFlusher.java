@@ -125,11 +125,6 @@ public final class LogFlusher {
     return progress.awaitsSyncs(log.config()) && progress.journaled().needsFlush();
   }
 
-  /// Since the log was opened.
-  public long appendedBytes() {
-    return progress.appendedBytes();
-  }
-
   /// Moves the durable end after the journal was synced.
   public void onJournaled(Extent extent) {
     progress.onJournaled(extent);

@@ -119,7 +119,7 @@ public final class Journal {
     return group.fits(maxExtentBytes());
   }
 
-  /// From this size on, a sync of its own costs a log less than writing everything twice.
+  /// So that a group has room for several logs.
   private int maxExtentBytes() {
     return group.capacity() / 4;
   }

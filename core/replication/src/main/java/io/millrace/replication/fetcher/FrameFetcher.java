@@ -44,7 +44,7 @@ final class FrameFetcher implements LeaderConnection.Owner {
   private static final long MAX_HOLD_NANOS = Long.getLong("x.hold", 3_000_000L);
 
   /// After a larger frame, the next one is transferred during the sync.
-  private static final int MAX_HELD_FRAME_BYTES = Integer.getInteger("x.held", 64 << 10);
+  private static final int MAX_HELD_FRAME_BYTES = 64 << 10;
 
   private enum State {
     CLOSED,
