@@ -290,7 +290,7 @@ final class DirectoryJournal {
   }
 
   private void commitWhenDue() throws IOException {
-    long delayNanos = pacing.delayNanos(world.clock().nanos());
+    long delayNanos = postponed.isEmpty() ? pacing.delayNanos(world.clock().nanos()) : 0;
     if (delayNanos > 0) {
       Objects.requireNonNull(loop).schedule(delayNanos, () -> run(this::commit));
     } else {

@@ -6,6 +6,7 @@ import io.millrace.directories.LogDirectories;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.PartitionMetadata;
 import io.millrace.log.hosted.LogDirectory;
+import io.millrace.log.journal.JournalSettings;
 import io.millrace.runtime.DiskFile;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +29,8 @@ class DamagedTopicIdTest {
   @BeforeEach
   void write() {
     hosted = new HostedWorld();
+    // With a journal, a new log has its first flush at once.
+    hosted.journal = new JournalSettings(0);
     hosted.start();
     hosted.create(ORDERS, HostedWorld.DATA);
     hosted.append(ORDERS, 5);

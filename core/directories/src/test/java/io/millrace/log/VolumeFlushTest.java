@@ -27,10 +27,13 @@ class VolumeFlushTest {
     hosted.start();
     for (TopicPartition partition : ALL) {
       hosted.create(partition, DATA);
+    }
+    hosted.settle();
+    for (TopicPartition partition : ALL) {
       hosted.append(partition, 50);
       hosted.append(partition, 50);
     }
-    hosted.runFor(58);
+    hosted.runFor(57);
     return hosted;
   }
 

@@ -2,13 +2,20 @@ package io.millrace.simulation.work;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 
-/// The work per batch with three replicas and two readers, one request at a time.
+/// The work per batch with three replicas and two readers: one request at a time, and under a
+/// steady load of many clients.
 final class BatchLoad {
 
   private static final int PARTITIONS = 30;
   private static final int SAMPLES = 300;
+  private static final int CLIENTS = 200;
+
+  /// 2,000 batches a second.
+  private static final long MEAN_INTERVAL_NANOS = 500_000;
 
   private BatchLoad() {}
 
@@ -35,6 +42,20 @@ final class BatchLoad {
     new Samples("warm-up", 1).take(20, many).take(2 * PARTITIONS, one);
     new Samples("one-batch", 1).take(SAMPLES, one).print();
     new Samples("many-batches", PARTITIONS).take(SAMPLES / 3, many).print();
+
+    List<Client> connections = Stream.generate(() -> cluster.connect(1)).limit(CLIENTS).toList();
+    Random random = new Random(1);
+    Runnable steady =
+        () -> {
+          for (Client connection : connections) {
+            producer.send(connection, List.of(partitions.get(next[0]++ % PARTITIONS)));
+            cluster.runFor((long) (MEAN_INTERVAL_NANOS * random.nextExponential()));
+          }
+          cluster.drain();
+        };
+    new Samples("warm-up", 1).take(1, steady);
+    new Samples("steady", CLIENTS).take(10, steady).print();
+
     TransactionLoad.run();
   }
 }

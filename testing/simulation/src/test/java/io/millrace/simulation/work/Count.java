@@ -10,6 +10,15 @@ enum Count {
   BYTES,
   /// File calls, socket sends and receives, and tasks posted to another loop.
   CALLS,
+  /// Tasks posted to another loop.
+  HANDOFFS,
+
+  /// Syncs of files and folders.
+  SYNCS,
+
+  /// Bytes written to files.
+  WRITTEN,
+
   /// Socket sends from one node to another.
   MESSAGES,
   /// Method entries, loop iterations, and the elements of lists that are searched.

@@ -24,6 +24,7 @@ import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
+import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -218,6 +219,11 @@ final class Instrumenter implements DeterministicLoader.ClassChange {
         case VIRTUAL + "VirtualFile", VIRTUAL + "VirtualDisk" -> {
           if (method.flags().has(AccessFlag.PUBLIC) && !IN_MEMORY.contains(name)) {
             call(code, "fileCall");
+          }
+          if (name.equals("sync") || name.equals("syncDirectory")) {
+            call(code, "synced");
+          } else if (name.equals("write")) {
+            call(code.aload(1), "written", ClassDesc.of(ByteBuffer.class.getName()));
           }
         }
         case VIRTUAL + "Scheduler" -> {

@@ -5,6 +5,7 @@ import io.millrace.runtime.Connection;
 import io.millrace.runtime.EventLoop;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -148,11 +149,20 @@ public final class Meter {
     add(site, Count.CALLS, 1);
   }
 
+  public static void synced() {
+    add(site, Count.SYNCS, 1);
+  }
+
+  public static void written(ByteBuffer bytes) {
+    add(site, Count.WRITTEN, bytes.remaining());
+  }
+
   public static void posted(EventLoop target) {
     String caller = site;
     at(null);
     if (!target.inLoop()) {
       add(caller, Count.CALLS, 1);
+      add(caller, Count.HANDOFFS, 1);
     }
   }
 

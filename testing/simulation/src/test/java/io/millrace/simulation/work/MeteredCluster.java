@@ -170,6 +170,10 @@ final class MeteredCluster {
     world.runFor(nanos);
   }
 
+  void setSyncNanos(long nanos) {
+    cluster.nodes().forEach(node -> node.machine().disk().faults().syncNanos(nanos));
+  }
+
   void setLoopUtilization(double utilization) {
     world.setLoopUtilization(utilization);
   }
