@@ -13,7 +13,7 @@ final class SyncPacing {
   /// A fifth of the latency budget of 10 ms.
   private static final long MAX_INTERVAL_NANOS = 2_000_000;
 
-  private static final long NANOS_PER_FURTHER_APPEND = Long.getLong("x.step", 2_000_000);
+  private static final long NANOS_PER_FURTHER_APPEND = 2_000_000;
 
   /// The cost of a larger append is mostly its bytes, so waiting would save little.
   private static final int MAX_SMALL_APPEND_BYTES = 8 << 10;

@@ -15,7 +15,7 @@ record JournalLoad(double bytesPerSecond, double syncsPerSecond) {
   private static final double ENTRY_HEADER_BYTES = 40;
 
   /// A larger append is synced in its segment, and so written only once.
-  private static final double MAX_ENTRY_BYTES = 256 << 10;
+  private static final double MAX_ENTRY_BYTES = 64 << 10;
 
   /// Invoices, the coordinators' records and markers, for a transaction with one leader.
   private static final int APPENDS_PER_TRANSACTION = 7;

@@ -41,7 +41,7 @@ final class FrameFetcher implements LeaderConnection.Owner {
   private static final long MAX_DEFERRAL_NANOS = 200_000_000L;
 
   /// A slower sync gets a request of its own. This covers the pacing of a busy journal.
-  private static final long MAX_HOLD_NANOS = Long.getLong("x.hold", 3_000_000L);
+  private static final long MAX_HOLD_NANOS = 3_000_000L;
 
   /// After a larger frame, the next one is transferred during the sync.
   private static final int MAX_HELD_FRAME_BYTES = 64 << 10;

@@ -1,5 +1,6 @@
 package io.millrace.simulation.work;
 
+import io.millrace.log.journal.JournalSettings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,11 +38,15 @@ final class FullLoad {
   private static final long ONE_WAY_NANOS = 250_000;
   private static final int LOOPS = 16;
 
+  /// Of all nodes. The simulator's usual journal would be full at once.
+  private static final int JOURNAL_BYTES = 256 << 20;
+
   private FullLoad() {}
 
   static void run(List<String> arguments) {
     int nodes = Integer.parseInt(arguments.getFirst());
-    MeteredCluster cluster = new MeteredCluster(nodes, LOOPS, ONE_WAY_NANOS, Map.of());
+    var settings = Map.of(JournalSettings.BYTES, Integer.toString(JOURNAL_BYTES / nodes));
+    MeteredCluster cluster = new MeteredCluster(nodes, LOOPS, ONE_WAY_NANOS, settings);
     List<TopicIdPartition> partitions =
         arguments.contains(STRIPED)
             ? cluster.create("events", striped(nodes))

@@ -25,7 +25,7 @@ public record JournalMetrics(LogDirectories directories) implements MetricSource
     family(
         out,
         "bypasses_total",
-        "Syncs of a partition with flush.messages=1 that bypassed the journal.",
+        "Requests for a sync that went to a segment instead of the journal.",
         JournalFigures::bypasses);
     family(
         out, "used_bytes", "Bytes whose segments are not synced yet.", JournalFigures::usedBytes);
