@@ -100,8 +100,8 @@ class WorkCountsTest {
     Map<String, Double> large = CountingJvm.run(FullLoad.class, "78");
     Map<String, Double> striped = CountingJvm.run(FullLoad.class, "78", FullLoad.STRIPED);
 
-    // A lone batch takes eight.
-    assertThat(small.get("full.messages")).isLessThan(4.7);
+    // A lone batch takes four.
+    assertThat(small.get("full.messages")).isLessThan(0.2);
     assertThat(large.get("full.messages")).isLessThan(0.6 * striped.get("full.messages"));
   }
 }
