@@ -104,10 +104,10 @@ final class DirectoryClose {
     Volume volume = volume(directory, (int) logs.stream().filter(LogClose::needsSync).count());
     Volume synced = volume != null && volume.sync() ? volume : null;
     logs.forEach(log -> attempt(directory, () -> log.end(synced)));
-    // A claim that outlives the journal would look like a loss.
-    boolean claimsEnded =
-        synced == null || logs.stream().noneMatch(LogClose::endsClaim) || synced.sync();
-    if (!claimsEnded || !logs.stream().allMatch(LogClose::isClosed)) {
+    // The epochs must be current, and a claim that outlives the journal would look like a loss.
+    boolean published =
+        synced == null || logs.stream().noneMatch(LogClose::publishes) || synced.sync();
+    if (!published || !logs.stream().allMatch(LogClose::isClosed)) {
       synchronized (guard) {
         unclosed.add(directory);
       }

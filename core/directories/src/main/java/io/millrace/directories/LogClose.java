@@ -34,14 +34,14 @@ final class LogClose {
     return last != null;
   }
 
-  boolean endsClaim() {
-    return last != null && last.changesClaim();
+  boolean publishes() {
+    return last != null && last.publishes();
   }
 
   /// Makes all durable, and closes the files. Blocks.
   ///
   /// @param synced a volume whose sync began after [#begin], and succeeded. It needs another one if
-  ///   this [#endsClaim]
+  ///   this [#publishes]
   void end(@Nullable Volume synced) throws IOException {
     closed = entry.closing && entry.maintain(() -> flushAndClose(synced));
     if (!closed && last != null) {

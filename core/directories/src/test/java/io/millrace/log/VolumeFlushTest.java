@@ -49,6 +49,22 @@ class VolumeFlushTest {
   }
 
   @Test
+  void aStopStoresNewEpochsWithoutASyncForEachLog() {
+    HostedWorld hosted = written(1);
+    List<PartitionLog> logs = ALL.stream().map(hosted::log).toList();
+    List<Path> synced = hosted.watchSyncs();
+
+    hosted.stop();
+    hosted.powerOff();
+
+    assertThat(synced).noneMatch(path -> path.toString().contains("orders"));
+    for (PartitionLog log : logs) {
+      assertThat(hosted.content(log.dir().resolve(LogFiles.LEADER_EPOCHS)))
+          .isEqualTo(EpochFile.content(log.epochs(), 100));
+    }
+  }
+
+  @Test
   void whatItPromisesSurvivesAPowerFailureAtEveryStep() {
     boolean crashed = true;
     for (int operation = 1; crashed; operation++) {

@@ -41,6 +41,7 @@ public final class FlushTicket {
   private final List<Path> smallFiles = new ArrayList<>();
   private boolean skipsSyncs;
   private byte @Nullable [] epochs;
+  private boolean stagedEpochs;
   private boolean lacksEpochs;
 
   private final long activeOffset;
@@ -107,8 +108,12 @@ public final class FlushTicket {
                 log.dir(), log.segments.active().baseOffset(), usesJournal ? claimIds : null);
   }
 
-  /// Whether [#run] creates or deletes a claim of the journal.
-  public boolean changesClaim() {
+  /// Whether [#run] changes names in the folder even after [#skipSyncs].
+  public boolean publishes() {
+    return stagedEpochs || changesClaim();
+  }
+
+  private boolean changesClaim() {
     return !claims.isEmpty();
   }
 
@@ -155,17 +160,24 @@ public final class FlushTicket {
     return truncations;
   }
 
-  /// Writes indexes and snapshots ahead of [#run], so that a sync of the volume covers them.
-  /// Blocks.
+  /// Writes indexes, snapshots and epochs ahead of [#run], so that a sync of the volume covers
+  /// them. Blocks.
   public void write() throws IOException {
     if (writes != null) {
       writes.writeAndRelease();
     }
+    if (epochs != null) {
+      try {
+        EpochFile.stage(disk, dir, epochs);
+        stagedEpochs = true;
+      } catch (ShortageException _) {
+        // run() tries again.
+      }
+    }
   }
 
   /// Lets go of what was written so far: its volume was synced since, or the log is deleted. [#run]
-  /// then syncs only what it writes itself. The caller makes the [end of a claim][#changesClaim]
-  /// durable.
+  /// then syncs only what it writes itself. The caller makes the result durable if it [#publishes].
   public void skipSyncs() {
     skipsSyncs = true;
     releaseFiles();
@@ -208,7 +220,9 @@ public final class FlushTicket {
     for (Path file : smallFiles) {
       SegmentFiles.syncIfPresent(disk, file);
     }
-    if (epochs != null) {
+    if (epochs != null && stagedEpochs && skipsSyncs) {
+      EpochFile.publish(disk, dir, epochs);
+    } else if (epochs != null) {
       try {
         disk.replace(dir.resolve(LogFiles.LEADER_EPOCHS), epochs);
       } catch (ShortageException e) {

@@ -1,13 +1,8 @@
 package io.millrace.log;
 
 import io.millrace.log.epoch.EpochFile;
-import io.millrace.log.format.LogFiles;
 import io.millrace.log.journal.ClaimChange;
-import io.millrace.runtime.DiskFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -76,36 +71,16 @@ public final class VolumeFlush {
       writes.writeAndRelease();
     }
     if (epochs != null) {
-      DiskFile file = log.disk.open(temporary());
-      try {
-        file.write(ByteBuffer.wrap(epochs), 0);
-        file.truncate(epochs.length);
-      } finally {
-        file.release();
-      }
+      EpochFile.stage(log.disk, log.dir(), epochs);
     }
   }
 
   /// The segments and the topic id are durable now, as a change of the claim requires.
   public void publish() throws IOException {
-    publishEpochs();
-    claims.apply(log.disk, false);
-  }
-
-  private void publishEpochs() throws IOException {
     if (epochs != null) {
-      Path file = log.dir().resolve(LogFiles.LEADER_EPOCHS);
-      try {
-        log.disk.rename(temporary(), file);
-      } catch (NoSuchFileException _) {
-        // A cleanup of *.tmp has removed it.
-        log.disk.replace(file, epochs);
-      }
+      EpochFile.publish(log.disk, log.dir(), epochs);
     }
-  }
-
-  private Path temporary() {
-    return log.dir().resolve(LogFiles.LEADER_EPOCHS + ".tmp");
+    claims.apply(log.disk, false);
   }
 
   /// Whether no truncation, other claim or other full flush has overtaken it. Under the guard.

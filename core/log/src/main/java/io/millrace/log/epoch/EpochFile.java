@@ -4,7 +4,10 @@ import io.millrace.log.format.CheckpointLines;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.MalformedFileException;
 import io.millrace.runtime.Disk;
+import io.millrace.runtime.DiskFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,5 +48,31 @@ public final class EpochFile {
     List<String> lines = new ArrayList<>(epochs.size());
     epochs.forEachBelow(logEndOffset, (epoch, start) -> lines.add(epoch + " " + start));
     return CheckpointLines.write(lines);
+  }
+
+  /// Writes the content under another name. The caller syncs the volume before [#publish].
+  public static void stage(Disk disk, Path folder, byte[] content) throws IOException {
+    DiskFile file = disk.open(staged(folder));
+    try {
+      file.write(ByteBuffer.wrap(content), 0);
+      file.truncate(content.length);
+    } finally {
+      file.release();
+    }
+  }
+
+  /// Durable with the next sync of the volume.
+  public static void publish(Disk disk, Path folder, byte[] content) throws IOException {
+    Path file = folder.resolve(LogFiles.LEADER_EPOCHS);
+    try {
+      disk.rename(staged(folder), file);
+    } catch (NoSuchFileException _) {
+      // A cleanup of *.tmp has removed it.
+      disk.replace(file, content);
+    }
+  }
+
+  private static Path staged(Path folder) {
+    return folder.resolve(LogFiles.LEADER_EPOCHS + ".tmp");
   }
 }
