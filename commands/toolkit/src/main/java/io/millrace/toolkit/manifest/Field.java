@@ -24,6 +24,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 /// @param path the keys that lead to it, such as `spec.config`
 record Field(String file, int line, String path, @Nullable Node node) {
   private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
+  private static final Pattern COUNT = Pattern.compile("\\d{1,18}");
   private static final Pattern NUMBER =
       Pattern.compile("-?\\d[\\d_]*(\\.\\d*)?([eE][-+]?\\d\\d?)?");
 
@@ -163,12 +164,12 @@ record Field(String file, int line, String path, @Nullable Node node) {
     if (isAbsent()) {
       return null;
     }
-    if (!setting().matches("\\d{1,18}")
-        || Long.parseLong(setting()) < min
-        || Long.parseLong(setting()) > max) {
+    String text = setting();
+    long count = COUNT.matcher(text).matches() ? Long.parseLong(text) : -1;
+    if (count < min || count > max) {
       throw invalid("must be a whole number from " + min + " to " + max);
     }
-    return Long.valueOf(setting());
+    return count;
   }
 
   /// Adds the place to the errors of a parser that commands use too.

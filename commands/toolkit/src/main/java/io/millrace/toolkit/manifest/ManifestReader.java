@@ -46,6 +46,8 @@ public final class ManifestReader {
               + " managedFields selfLink")
           .split(" ");
 
+  private static final Pattern KUSTOMIZATION = Pattern.compile("(.*/)?kustomization\\.ya?ml");
+
   /// What a kustomization may have without changing the meaning of the files.
   private static final Set<String> PLAIN_KUSTOMIZATION =
       Set.of("apiVersion", "kind", "metadata", "resources", "namespace", "labels", "commonLabels");
@@ -63,13 +65,17 @@ public final class ManifestReader {
   public static Manifest read(List<String> paths, InputStream in, Passwords passwords) {
     var reader = new ManifestReader(passwords);
     List<String> problems = new ArrayList<>();
-    for (Field document : YamlFiles.read(paths, in, problems::add)) {
-      try {
-        reader.document(document);
-      } catch (InvalidInput e) {
-        problems.add(e.getMessage());
-      }
-    }
+    YamlFiles.read(
+        paths,
+        in,
+        document -> {
+          try {
+            reader.document(document);
+          } catch (InvalidInput e) {
+            problems.add(e.getMessage());
+          }
+        },
+        problems::add);
     if (!problems.isEmpty()) {
       throw CommandFailure.usage(
           problems.stream().limit(LISTED_PROBLEMS).collect(Collectors.joining("\n  ")),
@@ -97,7 +103,7 @@ public final class ManifestReader {
       throw document.invalid("is not a resource");
     }
     if (document.get("kind").text("").equals("Kustomization")
-        || document.file().matches("(.*/)?kustomization\\.ya?ml")) {
+        || KUSTOMIZATION.matcher(document.file()).matches()) {
       kustomization(document);
       return;
     }
@@ -156,7 +162,8 @@ public final class ManifestReader {
     document.only("apiVersion", "kind", "metadata", "spec", "status");
     String version = document.get("apiVersion").text();
     if (!version.equals(api)
-        && !(api.startsWith(STRIMZI) && version.matches(api + "(alpha1|beta1|beta2)"))) {
+        && !(api.startsWith(STRIMZI)
+            && List.of(api + "beta2", api + "beta1", api + "alpha1").contains(version))) {
       throw document.get("apiVersion").invalid("is not supported for this kind; use " + api);
     }
     Field metadata = document.get("metadata").only(METADATA);

@@ -26,6 +26,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /// Turns items into the documents that [ManifestReader] reads. They contain no password.
 public final class ManifestWriter {
+  private static final Pattern WHOLE = Pattern.compile("0|-?[1-9]\\d{0,17}");
   private static final Pattern KUBERNETES_NAME =
       Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
 
@@ -97,7 +98,7 @@ public final class ManifestWriter {
   }
 
   static Object scalar(String value) {
-    if (value.matches("0|-?[1-9]\\d{0,17}")) {
+    if (WHOLE.matcher(value).matches()) {
       return Long.valueOf(value);
     }
     return value.matches("true|false") ? Boolean.valueOf(value) : value;

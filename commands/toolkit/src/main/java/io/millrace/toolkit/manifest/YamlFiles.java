@@ -19,23 +19,27 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
 /// Finds YAML files and splits them into documents.
 final class YamlFiles {
-  /// The defaults would reject a large export, or 50 topics that share an anchor.
+  /// The defaults would reject a large export, or 50 topics that share an anchor. [Field]
+  /// interprets the scalars.
   private static final LoadSettings SETTINGS =
       LoadSettings.builder()
           .setCodePointLimit(Integer.MAX_VALUE)
           .setMaxAliasesForCollections(Integer.MAX_VALUE)
           .setAllowNonScalarKeys(true)
+          .setSchema(new FailsafeSchema())
           .build();
 
   private YamlFiles() {}
 
   /// @param paths files, folders with all levels below them, or `-` for `in`
+  /// @param documents gets one at a time, since the nodes of a large file would fill the heap
   /// @param problems gets the syntax errors
-  static List<Field> read(List<String> paths, InputStream in, Consumer<String> problems) {
-    List<Field> documents = new ArrayList<>();
+  static void read(
+      List<String> paths, InputStream in, Consumer<Field> documents, Consumer<String> problems) {
     Set<Path> seen = new HashSet<>();
     for (String path : paths) {
       String reading = path;
@@ -56,7 +60,6 @@ final class YamlFiles {
         problems.accept("cannot read " + reading + ": " + TextInput.reason(e));
       }
     }
-    return documents;
   }
 
   private static List<Path> find(Path path) throws IOException {
@@ -81,10 +84,10 @@ final class YamlFiles {
 
   /// The library's own messages quote the line, which may have a password.
   private static void parse(
-      String file, String text, List<Field> documents, Consumer<String> problems) {
+      String file, String text, Consumer<Field> documents, Consumer<String> problems) {
     try {
       for (Node node : new Compose(SETTINGS).composeAllFromString(text)) {
-        documents.add(new Field(file, Field.lineOf(node), "", node));
+        documents.accept(new Field(file, Field.lineOf(node), "", node));
       }
     } catch (MarkedYamlEngineException e) {
       int line = e.getProblemMark().map(it -> it.getLine() + 1).orElse(1);

@@ -8,12 +8,15 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Converts a duration or size with a unit, as in `retention.ms=7d`, to the number that Kafka's
 /// settings take. A setting's name gives its unit.
 public final class SettingUnits {
+  private static final Pattern WITH_UNIT = Pattern.compile("-?[\\d.].*[a-zA-Z]|\\d+(,\\d+)+");
+
   private SettingUnits() {}
 
   /// A copy with each value converted, in the same order.
@@ -28,8 +31,7 @@ public final class SettingUnits {
   ///
   /// @throws InvalidInput if the suffix does not fit the setting, or the result is no whole number
   public static String convert(String key, String value) {
-    if (!value.strip().matches("-?[\\d.].*[a-zA-Z]|\\d+(,\\d+)+")
-        || !(unit(key) instanceof Unit unit)) {
+    if (!WITH_UNIT.matcher(value.strip()).matches() || !(unit(key) instanceof Unit unit)) {
       return value;
     }
     BigDecimal number = unit.parse(value);

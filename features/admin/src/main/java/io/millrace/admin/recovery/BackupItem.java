@@ -95,8 +95,17 @@ public sealed interface BackupItem {
 
     @Override
     public String describe() {
-      return "ACL %s %s from %s %s %s %s %s"
-          .formatted(permission, principal, host, operation, patternType, resourceType, resource);
+      return String.join(
+          " ",
+          "ACL",
+          permission.name(),
+          principal,
+          "from",
+          host,
+          operation.name(),
+          patternType.name(),
+          resourceType.name(),
+          resource);
     }
   }
 
