@@ -33,6 +33,13 @@ CREATE TABLE IF NOT EXISTS notifications (
   status   text NOT NULL
 );
 
+-- What the payment provider has charged and refunded.
+CREATE TABLE IF NOT EXISTS settlements (
+  event_id uuid PRIMARY KEY,
+  order_id bigint NOT NULL,
+  cents    bigint NOT NULL
+);
+
 INSERT INTO products (sku, price_cents)
 SELECT 'sku-' || to_char(n, 'FM000'), 199 + 137 * n FROM generate_series(1, 100) n
 ON CONFLICT DO NOTHING;

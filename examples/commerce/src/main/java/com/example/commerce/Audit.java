@@ -74,6 +74,12 @@ record Audit(Config config) {
     stores.put("opensearch_products", productIndex());
     stores.put("opensearch_orders", orderIndex());
     stores.put(
+        "provider",
+        query(
+            Map.of(
+                "cents",
+                "SELECT sku, sum(s.cents) FROM settlements s JOIN orders o ON o.id = order_id GROUP BY 1")));
+    stores.put(
         "inbox",
         query(
             Map.of(

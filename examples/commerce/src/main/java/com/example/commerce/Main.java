@@ -11,7 +11,7 @@ public final class Main {
   public static void main(String[] args) throws Exception {
     if (args.length < 2) {
       System.err.println("usage: CONFIG (setup | audit [SECONDS] | SERVICE...)");
-      System.err.println("services: checkout totals indexer notifier pruner billing");
+      System.err.println("services: checkout totals indexer notifier payments pruner billing");
       System.exit(2);
     }
     Config config = Config.load(Path.of(args[0]));
@@ -37,6 +37,7 @@ public final class Main {
       case "indexer" -> new Indexer(config);
       case "billing" -> new Billing(config);
       case "notifier" -> new Notifier(config);
+      case "payments" -> new Payments(config);
       case "pruner" -> new OutboxPruner(config);
       default -> throw new IllegalArgumentException("unknown service: " + name);
     };

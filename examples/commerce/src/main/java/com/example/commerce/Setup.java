@@ -35,7 +35,8 @@ final class Setup {
       }
       for (Admin region : List.of(active, standby)) {
         createTopic(region, Totals.TOPIC, Map.of("cleanup.policy", "compact"));
-        configureNotifier(region);
+        configureQueue(region, Notifier.GROUP, "none");
+        configureQueue(region, Payments.GROUP, "key");
       }
     }
     new OpenSearch(config).post("/_index_template/commerce", resource("/index-template.json"));
@@ -54,17 +55,18 @@ final class Setup {
   }
 
   /// For a share group, these are settings of the group, not of its consumers.
-  private static void configureNotifier(Admin admin)
+  private static void configureQueue(Admin admin, String group, String order)
       throws ExecutionException, InterruptedException {
     var changes =
         Stream.of(
                 new ConfigEntry("share.auto.offset.reset", "earliest"),
-                new ConfigEntry("share.isolation.level", "read_committed"))
+                new ConfigEntry("share.isolation.level", "read_committed"),
+                new ConfigEntry("share.order", order))
             .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
             .toList();
     admin
         .incrementalAlterConfigs(
-            Map.of(new ConfigResource(ConfigResource.Type.GROUP, Notifier.GROUP), changes))
+            Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), changes))
         .all()
         .get();
   }

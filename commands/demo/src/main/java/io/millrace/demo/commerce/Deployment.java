@@ -106,7 +106,7 @@ final class Deployment {
         "--topics",
         TOPIC,
         "--groups",
-        "commerce-indexer,commerce-notifier",
+        "commerce-indexer,commerce-notifier,commerce-payments",
         "--execute");
     startApplication();
     startCapture();
@@ -233,7 +233,8 @@ final class Deployment {
   }
 
   private void startApplication() {
-    processes.start(APPLICATION, example.command("totals", "indexer", "notifier", "pruner"));
+    processes.start(
+        APPLICATION, example.command("totals", "indexer", "notifier", "payments", "pruner"));
   }
 
   private void millrace(String cluster, String... arguments)

@@ -57,7 +57,7 @@ class CommerceDemoTest {
           .containsExactly("broker", "worker", "database", "application", "region");
       assertThat(result.findValuesAsText("region")).startsWith("eu", "us");
       for (JsonNode audit : result.path("audits")) {
-        Map.of("orders", 4, "cents", 4, "stock", 3, "notifications", 2)
+        Map.of("orders", 4, "cents", 5, "stock", 3, "notifications", 2)
             .forEach((figure, stores) ->
                 assertThat(audit.findValuesAsText(figure))
                     .hasSize(stores)
