@@ -124,6 +124,14 @@ public final class ConsumeCommand implements Callable<Integer> {
       description = "With --exec, run up to N commands at a time (default: 1).")
   int parallel = 1;
 
+  @Option(
+      names = "--prefetch",
+      paramLabel = "N",
+      description =
+          "With --exec, lock and acknowledge up to N records together (default: 1). This is"
+              + " faster for short jobs, but an interruption repeats all N.")
+  int prefetch = 1;
+
   @Mixin Extent extent = new Extent();
   @Mixin Selection selection = new Selection();
 
@@ -243,7 +251,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       Deadline.current().explain(() -> timedOut(warnings, false));
       Deadline.current().extend(client.hasTimeout() ? Duration.ZERO : SHARE_JOIN_ALLOWANCE);
       Thread onSignal = wakeOnSignal(workers::stop, closed);
-      long printed = workers.run(parallel);
+      long printed = workers.run(parallel, prefetch);
       Runtime.getRuntime().removeShutdownHook(onSignal);
       return end(printed);
     } catch (WakeupException _) {
@@ -265,7 +273,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     Map<String, Object> config = client.connect();
     config.put("group.id", id);
     if (exec != null) {
-      config.put("max.poll.records", 1);
+      config.remove("max.poll.records");
       config.replace("client.id", "millrace-cli", ShellBackoff.CLIENT_ID);
     }
     return config;
@@ -329,6 +337,9 @@ public final class ConsumeCommand implements Callable<Integer> {
     if (parallel < 1 || parallel > MAX_PARALLEL || (parallel > 1 && exec == null)) {
       throw CommandFailure.usage(
           "--parallel needs --exec, and a number from 1 to " + MAX_PARALLEL, "");
+    }
+    if (prefetch < 1 || (prefetch > 1 && exec == null)) {
+      throw CommandFailure.usage("--prefetch needs --exec, and a number of at least 1", "");
     }
     if (shareGroup != null) {
       requireShareOptions();

@@ -3,13 +3,13 @@ package io.millrace.cli.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.cli.records.text.RecordPrinter;
-import io.millrace.runtime.Invariant;
 import io.millrace.toolkit.CommandFailure;
 import io.millrace.toolkit.Console;
 import io.millrace.toolkit.process.Children;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The destination of the records of `consume --share-group`.
 interface JobHandler {
-  /// Returns whether the records are finished. Blocks until that is known, or until interrupted.
-  boolean handle(List<ConsumerRecord<byte[], byte[]>> records)
+  /// Returns the records that are finished. Blocks until that is known, or until interrupted.
+  List<ConsumerRecord<byte[], byte[]>> handle(List<ConsumerRecord<byte[], byte[]>> records)
       throws IOException, InterruptedException;
 
   /// A record is finished once it is written, and taken by the reader of a pipe.
@@ -29,7 +29,8 @@ interface JobHandler {
     private static final int MAX_WAIT_MS = 100;
 
     @Override
-    public boolean handle(List<ConsumerRecord<byte[], byte[]>> records) throws IOException {
+    public List<ConsumerRecord<byte[], byte[]>> handle(List<ConsumerRecord<byte[], byte[]>> records)
+        throws IOException {
       for (ConsumerRecord<byte[], byte[]> record : records) {
         printer.print(record);
       }
@@ -38,7 +39,7 @@ interface JobHandler {
       while (hasUnread() && !Thread.interrupted() && !out.isBroken(waitMs)) {
         waitMs = Math.min(waitMs + 1, MAX_WAIT_MS);
       }
-      return !hasUnread() && !console.out().checkError();
+      return hasUnread() || console.out().checkError() ? List.of() : records;
     }
 
     private boolean hasUnread() {
@@ -46,7 +47,7 @@ interface JobHandler {
     }
   }
 
-  /// Runs a shell command for a single record, which is finished if the exit status is 0.
+  /// Runs a shell command for each record in turn, which is finished if the exit status is 0.
   ///
   /// @param printer formats the record for the command's standard input
   record Exec(Console console, String command, Function<OutputStream, RecordPrinter> printer)
@@ -58,10 +59,19 @@ interface JobHandler {
     private static final int MAX_KEY_BYTES = 32 << 10;
 
     @Override
-    public boolean handle(List<ConsumerRecord<byte[], byte[]>> records)
+    public List<ConsumerRecord<byte[], byte[]>> handle(List<ConsumerRecord<byte[], byte[]>> records)
         throws IOException, InterruptedException {
-      Invariant.check(records.size() == 1, "--exec acquires records one by one");
-      ConsumerRecord<byte[], byte[]> record = records.getFirst();
+      List<ConsumerRecord<byte[], byte[]>> finished = new ArrayList<>();
+      for (ConsumerRecord<byte[], byte[]> record : records) {
+        if (succeeds(record)) {
+          finished.add(record);
+        }
+      }
+      return finished;
+    }
+
+    private boolean succeeds(ConsumerRecord<byte[], byte[]> record)
+        throws IOException, InterruptedException {
       int status = run(record);
       if (status == NOT_EXECUTABLE || status == NOT_FOUND) {
         // Continuing would use up the deliveries of every record.

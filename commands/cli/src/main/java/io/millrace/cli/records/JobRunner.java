@@ -5,6 +5,7 @@ import io.millrace.toolkit.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -15,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ShareConsumer;
@@ -33,7 +35,8 @@ final class JobRunner implements AutoCloseable {
   private final Deadline deadline;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().name("job").daemon().factory());
-  private volatile Future<Boolean> job = CompletableFuture.completedFuture(false);
+  private volatile Future<List<ConsumerRecord<byte[], byte[]>>> job =
+      CompletableFuture.completedFuture(List.of());
 
   JobRunner(
       Console console,
@@ -55,7 +58,9 @@ final class JobRunner implements AutoCloseable {
         locked = renew(locked);
       }
     }
-    acknowledge(locked, job.resultNow() ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
+    var finished = new HashSet<>(job.resultNow());
+    acknowledge(
+        locked, it -> finished.contains(it) ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
   }
 
   /// Returns false after half of the lock duration.
@@ -81,7 +86,7 @@ final class JobRunner implements AutoCloseable {
   /// Returns the records that are still locked. A poll returns those again, and no others.
   private List<ConsumerRecord<byte[], byte[]>> renew(List<ConsumerRecord<byte[], byte[]>> locked) {
     List<ConsumerRecord<byte[], byte[]>> renewed = new ArrayList<>();
-    if (acknowledge(locked, AcknowledgeType.RENEW)) {
+    if (acknowledge(locked, _ -> AcknowledgeType.RENEW)) {
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
         if (locked.contains(record)) {
           renewed.add(record);
@@ -94,8 +99,10 @@ final class JobRunner implements AutoCloseable {
   }
 
   /// Returns whether any partition has succeeded.
-  private boolean acknowledge(List<ConsumerRecord<byte[], byte[]>> records, AcknowledgeType type) {
-    records.forEach(record -> consumer.acknowledge(record, type));
+  private boolean acknowledge(
+      List<ConsumerRecord<byte[], byte[]>> records,
+      Function<ConsumerRecord<byte[], byte[]>, AcknowledgeType> type) {
+    records.forEach(record -> consumer.acknowledge(record, type.apply(record)));
     var failures = consumer.commitSync();
     failures.forEach((partition, failure) ->
         failure.ifPresent(e ->

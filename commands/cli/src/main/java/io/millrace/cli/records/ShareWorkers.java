@@ -63,12 +63,14 @@ final class ShareWorkers {
   }
 
   /// Returns the number of handled records. The first failure of a member stops the others.
-  long run(int members) throws IOException {
+  ///
+  /// @param prefetch the records that a member takes at once for a command
+  long run(int members, int prefetch) throws IOException {
     try (var threads =
         Executors.newThreadPerTaskExecutor(Thread.ofPlatform().name("member").daemon().factory())) {
       var ended = new ExecutorCompletionService<Boolean>(threads);
       for (int i = 0; i < members; i++) {
-        var _ = ended.submit(() -> consume(batchSize()) && consume(1));
+        var _ = ended.submit(() -> consume(batchSize(prefetch)) && consume(1));
       }
       try {
         for (int i = 0; i < members; i++) {
@@ -88,10 +90,13 @@ final class ShareWorkers {
     return tally.taken();
   }
 
-  /// A command or the reader of a pipe may end at any record.
-  private int batchSize() {
+  /// The reader of a pipe may end at any record.
+  private int batchSize(int prefetch) {
+    if (handler instanceof JobHandler.Exec) {
+      return Math.clamp(tally.left(), 1, prefetch);
+    }
     long size = Math.min(tally.left() / MIN_BATCHES, MAX_BATCH);
-    return handler instanceof JobHandler.Exec || out.isPipe() || size < MIN_BATCH ? 1 : (int) size;
+    return out.isPipe() || size < MIN_BATCH ? 1 : (int) size;
   }
 
   /// Returns whether records remain that are too few for a batch.

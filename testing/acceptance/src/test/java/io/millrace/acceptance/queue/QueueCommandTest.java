@@ -40,7 +40,8 @@ class QueueCommandTest {
   @Test
   void aFailingCommandBacksOffWhileOtherJobsRun() {
     queue.send("bad", "a", "b");
-    var run = consume("-n 4 --exec 'echo $JOB_KEY#$JOB_DELIVERY; [ $JOB_OFFSET != 0 ]'");
+    var run =
+        consume("-n 4 --prefetch 3 --exec 'echo $JOB_KEY#$JOB_DELIVERY; [ $JOB_OFFSET != 0 ]'");
     assertThat(run.expectSuccess().lines())
         .containsExactlyInAnyOrder("key-bad#1", "key-a#1", "key-b#1", "key-bad#2");
     queue.awaitLag(1);
