@@ -26,7 +26,10 @@ public class OperatorCoverageTest {
 
     assertThat(registered).contains("links/failover", "delete-topics");
     // A limit would only refuse a program's other steps. PrefixLimitTest covers it.
-    assertThat(Stream.concat(Command.ALL.stream().map(Command::name), Stream.of("limits/set")))
+    // A retry undoes acknowledgements, which the rules of queues forbid. FailedRecordScenes has it.
+    assertThat(
+            Stream.concat(
+                Command.ALL.stream().map(Command::name), Stream.of("limits/set", "share-retry")))
         .contains(registered);
   }
 
