@@ -3,6 +3,8 @@ package io.millrace.cli.management;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.admin.api.ManagementClient;
+import io.millrace.admin.report.ShareRetry;
 import io.millrace.cli.CommandRun;
 import io.millrace.metadata.config.DeadLetterSettings;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -213,6 +216,34 @@ class CopyPermissionsTest {
           .contains("written to [hidden]")
           .doesNotContain("bonuses");
     }
+  }
+
+  @Test
+  void waitingKeysAndRetriesNeedReadOnTheTopic() throws Exception {
+    node.createTopic("payroll", 1);
+    grant(ResourceType.TOPIC, "payroll", AclOperation.DESCRIBE);
+    set(node.admin, "own-e", "share.order", "key");
+    try (var producer =
+        new KafkaProducer<>(node.connection(), new StringSerializer(), new StringSerializer())) {
+      for (int i = 0; i < 3; i++) {
+        producer.send(new ProducerRecord<>("payroll", "secret", "")).get();
+      }
+    }
+    try (var worker = worker("own-e", "payroll")) {
+      rejectOne(worker);
+      ManagedNode.await(
+          () -> node.get("group?id=own-e").toString().contains("offset 1 of key 'secret'"));
+      assertThat(node.getAs("eve", "group?id=own-e"))
+          .contains("own-e has failed records", "\"kept\":1", "holds up 1 record")
+          .doesNotContain("secret");
+    }
+    var request = new ShareRetry.Request("own-e", List.of(), true);
+    assertThat(new ManagementClient(user, 30_000).apply(ShareRetry.OPERATION, "discard", request))
+        .failsWithin(Duration.ofMinutes(1))
+        .withThrowableThat()
+        .withCauseInstanceOf(TopicAuthorizationException.class);
+    assertThat(node.run("millrace group retry own-e --discard --execute").out())
+        .contains("1 failed record to discard");
   }
 
   @Test
