@@ -84,7 +84,7 @@ final class ShareWorkers {
         if (e.getCause() instanceof RuntimeException failure) {
           throw failure;
         }
-        throw new IOException(e.getCause().getMessage(), e.getCause());
+        throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
       }
     }
     return tally.taken();
