@@ -88,7 +88,8 @@ class RemovalRightsTest {
   }
 
   private static Survey.Found offsets(SavedOffsets.Cause cause) {
-    var saved = new SavedOffsets("1", cause, SavedOffsets.Origin.OPERATOR, "billing", 0, List.of());
+    var saved =
+        new SavedOffsets("1", cause, SavedOffsets.Origin.OPERATOR, "billing", 0, List.of(), 0);
     var entry = new TrashEntry("1", TrashEntry.GROUP, "billing", "", 0, null, 0, List.of());
     return new Survey.Found(
         entry, Part.OFFSETS, "", TopicPolicy.Definition.UNKNOWN, List.of(), List.of(saved));
