@@ -17,7 +17,6 @@ import io.millrace.admin.trash.TrashOperations;
 import io.millrace.metadata.table.TableRegistry;
 import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.virtual.Crash;
-import io.millrace.virtual.DiskFaults;
 import io.millrace.virtual.VirtualDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -218,7 +217,7 @@ public final class InterruptedUndoScenes {
     assertThat(c.files(STAGED)).isEmpty();
   }
 
-  /// Slow disks of the other voters delay the creation of the topic.
+  /// The other voters pause, which delays the creation of the topic.
   public static void aFullDiskSparesTheCopiesOfARunningRestore() {
     var c = new TrashCluster(3, QUICK, Map.of());
     c.write(10);
@@ -227,13 +226,10 @@ public final class InterruptedUndoScenes {
 
     when(
         c,
-        () -> !TableRegistry.PENDING_RESTORES.isEmpty(c.site.cluster.image()),
+        () -> c.files("/copy-1.").stream().anyMatch(it -> it.toString().endsWith(".log")),
         () -> {
           c.disk().faults().leaveFree(192 << 20);
-          for (int id : List.of(2, 3)) {
-            DiskFaults slow = c.node(id).machine().disk().faults().syncNanos(1_100 * MS);
-            c.clusters.world.after(1_000 * MS, () -> slow.syncNanos(MS));
-          }
+          List.of(2, 3).forEach(id -> c.node(id).machine().pause(1_300 * MS));
         });
 
     c.restore("orders", "copy");
