@@ -16,6 +16,7 @@ import io.millrace.admin.link.LinkSpec;
 import io.millrace.admin.recovery.BackupContents;
 import io.millrace.admin.recovery.RecoveryOperations;
 import io.millrace.admin.replica.ReplicaPlan;
+import io.millrace.admin.report.ShareRetry;
 import io.millrace.admin.trash.TrashOperations;
 import io.millrace.runtime.Invariant;
 import io.millrace.server.NodeAssembly;
@@ -185,6 +186,8 @@ public class ManagementTest {
       if (operation.kind() != Operation.Kind.INTERNAL
           && !needsLink(operation)
           && !needsTrashEntry(operation)
+          // It refuses to plan without the reports of all running brokers.
+          && (down.isEmpty() || !operation.equals(ShareRetry.OPERATION))
           && call(broker, operation) instanceof ClusterReport<?> report
           // Without TLS, no node is asked.
           && !operation.equals(CertificateStatus.OPERATION)) {

@@ -6,6 +6,7 @@ import io.millrace.admin.api.Operation;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /// The plan to deliver the failed records of a share group again, or to discard them. Either also
 /// clears the count of lost ones.
@@ -24,7 +25,11 @@ public record ShareRetry(String group, boolean discard, List<Partition> partitio
   public record Request(
       String group,
       @JsonPropertyDescription("Default: all topics of the group.") List<String> topic,
-      @JsonPropertyDescription("Forget the records instead.") boolean discard) {}
+      @JsonPropertyDescription("Forget the records instead.") @Nullable Boolean discard) {
+    public boolean discards() {
+      return Boolean.TRUE.equals(discard);
+    }
+  }
 
   /// @param start the log start offset
   /// @param end the offset after the last record that the change covers

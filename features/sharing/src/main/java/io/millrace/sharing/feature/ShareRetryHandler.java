@@ -61,7 +61,7 @@ final class ShareRetryHandler implements ChangeHandler<ShareRetry.Request, Share
   @Override
   public CompletionStage<ShareRetry> plan(OperationContext context, ShareRetry.Request request) {
     return positions
-        .read(context, List.of(request.group()), (log, it) -> plan(log, it, request.discard()))
+        .read(context, List.of(request.group()), (log, it) -> plan(log, it, request.discards()))
         .thenApply(report -> {
           requireAll(report);
           List<ShareRetry.Partition> partitions =
@@ -75,7 +75,7 @@ final class ShareRetryHandler implements ChangeHandler<ShareRetry.Request, Share
                   .toList();
           partitions.forEach(
               it -> context.require(AclOperation.READ, ResourceType.TOPIC, it.topic()));
-          return new ShareRetry(request.group(), request.discard(), partitions);
+          return new ShareRetry(request.group(), request.discards(), partitions);
         });
   }
 
@@ -150,6 +150,6 @@ final class ShareRetryHandler implements ChangeHandler<ShareRetry.Request, Share
     return new AuditEntry(
         ResourceType.GROUP,
         request.group(),
-        request.discard() ? "discard failed records" : "retry failed records");
+        request.discards() ? "discard failed records" : "retry failed records");
   }
 }
