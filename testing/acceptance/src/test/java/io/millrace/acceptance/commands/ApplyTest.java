@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Broker;
+import io.millrace.acceptance.harness.Linking;
 import io.millrace.acceptance.harness.OnlyMillrace;
 import io.millrace.acceptance.harness.Program;
 import java.io.IOException;
@@ -200,5 +201,30 @@ class ApplyTest {
     assertThat(apply(kept.replace("7d", "1d"), "--execute").exitCode()).isEqualTo(1);
     apply(kept.replace("7d", "1d"), "--execute", "--accept", "loses-records").expectSuccess();
     assertThat(topics("final-")).hasSize(2);
+  }
+
+  @Test
+  @OnlyMillrace
+  void mirrorsAreNeitherChangedNorPrunedNorExported() throws IOException {
+    try (var east = Linking.node();
+        var west = Linking.node()) {
+      Linking.startPair(east, west);
+      east.succeed("topic create declared undeclared");
+      Linking.execute(west, "create peer");
+      Await.untilTrue(
+          "both are mirrored",
+          () -> west.run("topic describe declared undeclared").exitCode() == 0);
+      String export = west.succeed("export");
+      Path file =
+          Files.writeString(
+              folder.resolve("all.yaml"), export + topic("declared", "partitions: 9"));
+
+      assertThat(export).doesNotContain("KafkaTopic");
+      assertThat(west.succeed("apply --prune --execute -f", file.toString()))
+          .isEqualTo("no differences\n");
+      Files.writeString(file, topic("later", ""));
+      assertThat(west.run("apply --execute -f", file.toString()).err())
+          .contains("--accept two-writers");
+    }
   }
 }
