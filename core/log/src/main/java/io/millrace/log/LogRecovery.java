@@ -100,7 +100,10 @@ final class LogRecovery {
     findStart();
     new EpochRecovery(log).run(epochsLost);
     // Snapshots are as good as the batches: those of a killed process are all believed.
-    new ProducerRecovery(log).run(stored.lastStop() == LastStop.KILLED ? endOffset : trustedBelow);
+    new ProducerRecovery(log)
+        .run(
+            stored.lastStop() == LastStop.KILLED ? endOffset : trustedBelow,
+            stored.lastStop() == LastStop.CLEAN ? Long.MAX_VALUE : trustedBelow);
     restoreIncompleteSegments();
     log.damage.dropBelow(log.offsets.start());
     log.folder.onRecovered(openedCleanly && !interrupted);
@@ -195,7 +198,9 @@ final class LogRecovery {
         case LogFiles.LOG -> log.segments.add(log.openSegment(names, offset, log.rollJitterMs()));
         case LogFiles.OFFSET_INDEX, LogFiles.TIME_INDEX, LogFiles.TRANSACTION_INDEX -> {
           if (!names.contains(LogFiles.name(offset, LogFiles.LOG))) {
-            reports.rebuilt(log.dir().resolve(name), "has no segment");
+            if (stored.lastStop() == LastStop.CLEAN) {
+              reports.rebuilt(log.dir().resolve(name), "has no segment");
+            }
             log.disk.delete(log.dir().resolve(name));
           }
         }

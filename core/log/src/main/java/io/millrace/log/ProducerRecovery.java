@@ -22,6 +22,7 @@ final class ProducerRecovery {
 
   private final StoredLog log;
   private boolean opening;
+  private long unflushedFrom = Long.MAX_VALUE;
 
   /// Sealed segments whose transaction index was written again. No later flush may come by them.
   private final Set<Segment> reindexed = new LinkedHashSet<>();
@@ -33,7 +34,9 @@ final class ProducerRecovery {
   /// Of a log that was just opened.
   ///
   /// @param trustedBelow snapshots and entries of transaction indexes above it are not believed
-  void run(long trustedBelow) throws IOException {
+  /// @param unflushedFrom a crash may have left the snapshots from this offset on incomplete
+  void run(long trustedBelow, long unflushedFrom) throws IOException {
+    this.unflushedFrom = unflushedFrom;
     log.snapshots.deleteAbove(Math.min(trustedBelow, log.offsets.end()));
     removeStraySnapshots();
     opening = true;
@@ -115,8 +118,10 @@ final class ProducerRecovery {
           log.environment.producerExpirationMs())) {
         return;
       }
-      log.reports()
-          .rebuilt(LogFiles.file(log.dir(), offset, LogFiles.SNAPSHOT), "damaged snapshot");
+      if (offset < unflushedFrom) {
+        log.reports()
+            .rebuilt(LogFiles.file(log.dir(), offset, LogFiles.SNAPSHOT), "damaged snapshot");
+      }
       log.snapshots.delete(offset);
     }
     log.producers.reset(first);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A flush writes without the guard, so the log may change between any two of its steps.
@@ -128,6 +129,25 @@ class DeferredFlushTest {
     assertThat(files(LogFiles.SNAPSHOT)).containsExactly(20L);
     on.log().truncateTo(20);
     assertThat(on.append(batch().by(7, 0, 20).of(1))).isInstanceOf(AppendOutcome.Appended.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UNKNOWN, 3, 0", "KILLED, 3, 0", "UNKNOWN, 4, 1", "CLEAN, 4, 2"})
+  void whatACrashLeavesOfUnflushedFilesIsNotReportedAsDamage(
+      LastStop lastStop, long recoveryPoint, int reports) throws IOException {
+    append(3, 10);
+    on.log().roll();
+    append(1, 10);
+    on.flush(true);
+    on.log().abandon();
+    Files.write(LogFiles.file(on.dir, 3, LogFiles.SNAPSHOT), new byte[0]);
+    Files.createFile(LogFiles.file(on.dir, 4, LogFiles.TIME_INDEX));
+
+    on.open(new LogOpenState(0, recoveryPoint, lastStop, Uuid.ZERO_UUID));
+
+    assertThat(on.reports.rebuilt).hasSize(reports);
+    assertThat(files(LogFiles.TIME_INDEX)).containsExactly(0L, 3L);
+    assertThat(on.append(batch().by(7, 0, 2).of(1))).isInstanceOf(AppendOutcome.Duplicate.class);
   }
 
   @Test
