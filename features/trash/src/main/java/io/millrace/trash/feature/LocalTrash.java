@@ -48,6 +48,7 @@ final class LocalTrash {
   /// @param deleted the deleted topics that are still kept
   /// @param partial whether a log directory is offline
   /// @param commits null if the query names no topic, or this broker's coordinator cannot tell
+  /// @param deleting true while the query's topic is being moved to the trash; otherwise omitted
   record Report(
       List<LogCopy> copies,
       List<TopicState> deleted,
@@ -55,7 +56,8 @@ final class LocalTrash {
       List<SavedOffsets.Offset> current,
       List<Trash.Eviction> evictions,
       boolean partial,
-      @Nullable Commits commits) {}
+      @Nullable Commits commits,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean deleting) {}
 
   /// The producers whose open transactions in a deleted topic are committed.
   record Commits(List<Long> producers) {}
@@ -161,7 +163,14 @@ final class LocalTrash {
                         trash.evictions(),
                         !broker.partitions().directories().directories().stream()
                             .allMatch(LogDirectory::isOnline),
-                        commits.resultNow())));
+                        commits.resultNow(),
+                        isDeleting(live) ? true : null)));
+  }
+
+  /// The history gets an image only after the partitions have acted on it. Evaluate this after
+  /// listing the copies, so that it covers a deletion that began meanwhile.
+  private boolean isDeleting(@Nullable TopicImage live) {
+    return live != null && broker.quorum().image().topics().getTopic(live.id()) == null;
   }
 
   /// A coordinator that stopped before it had saved the offsets of a deleted topic has not deleted

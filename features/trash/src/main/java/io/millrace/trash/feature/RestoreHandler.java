@@ -80,7 +80,7 @@ record RestoreHandler(
           return found.entry().isGroup()
               ? then.apply(survey, found)
               : calls
-                  .survey(found.topicId())
+                  .settledSurvey(found.topicId())
                   .thenCompose(detailed ->
                       then.apply(
                           detailed, detailed.select(context, found.entry().id(), null).getFirst()));

@@ -351,6 +351,19 @@ record Survey(ClusterReport<LocalTrash.Report> reports, long retentionMs) {
                 && !it.followsCompactionOf(copy));
   }
 
+  /// The brokers whose reports may lack records or offsets of the surveyed topic, because they have
+  /// not completed its deletion.
+  ///
+  /// @param deleted whether the topic is known to be deleted, so that a live log is late too
+  List<Integer> stillDeleting(boolean deleted) {
+    return reports.brokers().entrySet().stream()
+        .filter(it ->
+            Boolean.TRUE.equals(it.getValue().deleting())
+                || (deleted && it.getValue().copies().stream().anyMatch(log -> log.item() == null)))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   boolean isComplete() {
     return reports.unavailable().isEmpty();
   }

@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 final class TrashCalls {
   private static final int TIMEOUT_MS = 10_000;
   private static final int OFFSETS_PER_CALL = 2_000;
+  private static final long DELETION_WAIT_NANOS = TimeUnit.SECONDS.toNanos(8);
+  private static final long DELETION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /// @param reset whether they replace the offsets of one group for existing topics
   record Offsets(List<SavedOffsets.Offset> offsets, boolean reset) {}
@@ -91,6 +95,31 @@ final class TrashCalls {
     return brokers
         .collect(id -> call(id, REPORT, new LocalTrash.Query(topicId), local::report))
         .thenApply(reports -> new Survey(reports, retentionMs));
+  }
+
+  /// Waits for the brokers that are deleting the topic: their copies would seem to be lost.
+  CompletableFuture<Survey> settledSurvey(String topicId) {
+    return settledSurvey(topicId, broker.world().clock().nanos());
+  }
+
+  private CompletableFuture<Survey> settledSurvey(String topicId, long beganNanos) {
+    return survey(topicId)
+        .thenCompose(survey -> {
+          List<Integer> late =
+              survey.stillDeleting(
+                  broker.quorum().image().topics().getTopic(LocalTrash.topicId(topicId)) == null);
+          if (late.isEmpty()) {
+            return CompletableFuture.completedFuture(survey);
+          }
+          if (broker.world().clock().nanos() - beganNanos >= DELETION_WAIT_NANOS) {
+            throw new PolicyViolationException(
+                "Brokers %s are still moving the topic to the trash. Repeat the restore later, or stop a broker that never finishes."
+                    .formatted(late));
+          }
+          var pause = new CompletableFuture<Boolean>();
+          var _ = broker.dutyLoop().schedule(DELETION_POLL_NANOS, () -> pause.complete(true));
+          return pause.thenCompose(_ -> settledSurvey(topicId, beganNanos));
+        });
   }
 
   CompletableFuture<LocalTrash.Progress> stage(int id, LocalTrash.Stage request) {
