@@ -9,6 +9,7 @@ import io.millrace.server.Node;
 import java.io.DataInputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -175,6 +176,27 @@ final class PrefixLimitsTest {
     clients.forEach(Admin::close);
 
     assertThat(attempts).filteredOn(it -> !it.isCompletedExceptionally()).hasSize(5);
+  }
+
+  @Test
+  void applyValidatesEachTopicWhoseLimitsStay(@TempDir Path files) throws Exception {
+    limit("raised.", "max_partitions=1");
+    limit("kept.", "max_partitions=1");
+    String topic =
+        "{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: %s}, spec: {partitions: 2}}";
+    Files.writeString(
+        files.resolve("limit.yaml"),
+        "{apiVersion: millrace.io/v1, kind: KafkaTopicLimit, metadata: {name: l}, spec: {prefix: raised., maxPartitions: 2}}");
+    Files.writeString(files.resolve("raised.yaml"), topic.formatted("raised.a"));
+    Path beyond = Files.writeString(files.resolve("kept.yaml"), topic.formatted("kept.a"));
+
+    CommandRun refused = node.run("millrace apply --execute -f " + files);
+    assertThat(refused.err())
+        .contains("Topic kept.a would add 2", "nothing was changed", "this run: raised.a")
+        .doesNotContain("Topic raised.a would");
+
+    Files.delete(beyond);
+    assertThat(run("apply --execute -f " + files)).contains("1 created, 1 changed");
   }
 
   @Test

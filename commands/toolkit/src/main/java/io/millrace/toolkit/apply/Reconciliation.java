@@ -24,6 +24,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -141,7 +143,11 @@ public final class Reconciliation {
         it.review().refusals().forEach(reason -> plan.refusals.add(manifest.locate(limit, reason)));
       }
     }
-    boolean newLimits = !plan.items(BackupItem.Limit.class, CHANGE).isEmpty();
+    Set<String> newLimits = topicsUnder(plan, CHANGE);
+    Set<String> unvalidated = topicsUnder(plan, CREATE, CHANGE);
+    if (!unvalidated.isEmpty()) {
+      plan.notes.add("not validated against the limits of this run: " + Plan.some(unvalidated));
+    }
     boolean newRights =
         plan.items(BackupItem.Acl.class, CREATE).stream()
             .anyMatch(
@@ -153,10 +159,23 @@ public final class Reconciliation {
           if (error instanceof AuthorizationException) {
             (newRights ? plan.notes : plan.lacks).add(problem);
           } else if (!(error instanceof PolicyViolationException
-              && (newLimits || problem.contains(Review.NEEDS_CONSENT)))) {
+              && ((item instanceof BackupItem.Topic topic && newLimits.contains(topic.name()))
+                  || problem.contains(Review.NEEDS_CONSENT)))) {
             plan.refusals.add(problem);
           }
         });
+  }
+
+  /// The created and changed topics whose limits the plan sets with one of these actions.
+  private static Set<String> topicsUnder(Plan plan, Step.Action... actions) {
+    Set<String> prefixes = new HashSet<>();
+    plan.items(BackupItem.Limit.class, actions).forEach(it -> prefixes.add(it.prefix()));
+    return plan.items(BackupItem.Topic.class, CREATE, CHANGE).stream()
+        .map(BackupItem.Topic::name)
+        .filter(name ->
+            IntStream.rangeClosed(1, name.length())
+                .anyMatch(end -> prefixes.contains(name.substring(0, end))))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private void require(Plan plan, AclOperation right, Class<? extends BackupItem> type) {
