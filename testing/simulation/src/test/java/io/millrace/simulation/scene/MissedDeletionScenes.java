@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.report.CapacityStatus;
+import io.millrace.log.journal.Journal;
 import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.table.Codec;
@@ -207,11 +208,16 @@ public final class MissedDeletionScenes {
       // Neither a missing replica nor a single one delays the deletion.
       c.site.send(c.node(1), AdminRequests.reassign("orders", 0, List.of(1, 2, 4)));
       c.run(4);
-      assertThat(c.search("v0")).isNotEmpty().noneMatch(it -> it.startsWith("3:"));
+      assertThat(copies(c)).isNotEmpty().noneMatch(it -> it.startsWith("3:"));
       c.place(ORDERS, 5);
       c.run(3);
-      assertThat(c.search("v0")).noneMatch(it -> it.startsWith("1:") || it.startsWith("4:"));
+      assertThat(copies(c)).noneMatch(it -> it.startsWith("1:") || it.startsWith("4:"));
     }
+  }
+
+  /// A journal has a fixed size, so its entries take no space. Only an erasure overwrites them.
+  private static List<String> copies(TrashCluster c) {
+    return c.search("v0").stream().filter(it -> !it.endsWith(Journal.FILE)).toList();
   }
 
   public static void aSuspendedBrokerKeepsALastCopyAndHealthNamesIt() {
