@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.append.AppendOutcome;
 import io.millrace.log.format.LogFiles;
+import io.millrace.log.journal.Claim;
 import io.millrace.log.shutdown.LastStop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +103,25 @@ class DeferredFlushTest {
       assertThat(on.readAll(offset, offset + 1)).hasSize(1);
     }
     assertThat(on.reports.rebuilt).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCloseDeletesTheClaimsOfEveryUnfinishedFlush(boolean overtaken) throws IOException {
+    append(3, 10);
+    AtomicLong ids = new AtomicLong();
+    VolumeFlush first = on.log().flusher().prepareVolumeFlush(false, ids::incrementAndGet);
+    VolumeFlush second = on.log().flusher().prepareVolumeFlush(false, ids::incrementAndGet);
+    first.publish();
+    second.publish();
+    if (overtaken) {
+      finish(on.log().flusher().prepareFlush(false, ids::incrementAndGet));
+    }
+    assertThat(on.world.disk().list(on.dir)).anyMatch(Claim::isFile);
+
+    on.log().close();
+
+    assertThat(on.world.disk().list(on.dir)).noneMatch(Claim::isFile);
   }
 
   @Test

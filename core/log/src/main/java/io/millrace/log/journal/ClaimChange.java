@@ -12,6 +12,7 @@ public final class ClaimChange {
   private final int generation;
   private final List<Claim> ended;
   private List<Claim> created;
+  private boolean hasFiles;
 
   ClaimChange(int generation, List<Claim> ended, List<Claim> created) {
     this.generation = generation;
@@ -31,6 +32,10 @@ public final class ClaimChange {
     return created;
   }
 
+  boolean hasFiles() {
+    return hasFiles;
+  }
+
   public boolean isEmpty() {
     return ended.isEmpty() && created.isEmpty();
   }
@@ -42,6 +47,7 @@ public final class ClaimChange {
     for (Claim claim : ended) {
       claim.delete(disk);
     }
+    hasFiles = true;
     List<Claim> stored = new ArrayList<>();
     for (Claim claim : created) {
       if (claim.create(disk, sync)) {
@@ -56,5 +62,6 @@ public final class ClaimChange {
     for (Claim claim : created) {
       claim.delete(disk);
     }
+    hasFiles = false;
   }
 }

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// How far one log is durable, and the [Claim]s with which the journal continues from there. Under
@@ -33,8 +32,8 @@ public final class Coverage {
   private final List<Claim> spare = new ArrayList<>(0);
   private final List<Binding> bound = new ArrayList<>(0);
 
-  /// The claims of the latest flush that has not completed. Their files may exist.
-  private List<Claim> unconfirmed = List.of();
+  /// Of flushes that have not completed, including overtaken ones. Their files may exist.
+  private final List<ClaimChange> unconfirmed = new ArrayList<>(0);
 
   /// Counts the completed flushes that have changed the claims.
   private int generation;
@@ -115,20 +114,20 @@ public final class Coverage {
     while (ids != null && spare.size() + created.size() < wanted) {
       created.add(new Claim(folder, ids.getAsLong()));
     }
-    if (!created.isEmpty()) {
-      unconfirmed = List.copyOf(created);
-    }
     List<Claim> ended =
         bound.stream().filter(it -> it.segmentOffset < activeOffset).map(Binding::claim).toList();
-    return new ClaimChange(generation, ended, created);
+    ClaimChange change = new ClaimChange(generation, ended, created);
+    if (!created.isEmpty()) {
+      unconfirmed.add(change);
+    }
+    return change;
   }
 
   /// For the last flush of a closed log (J7).
   public ClaimChange prepareClose() {
-    List<Claim> all =
-        Stream.of(bound.stream().map(Binding::claim).toList(), spare, unconfirmed)
-            .flatMap(List::stream)
-            .toList();
+    List<Claim> all = new ArrayList<>(bound.stream().map(Binding::claim).toList());
+    all.addAll(spare);
+    unconfirmed.forEach(change -> all.addAll(change.created()));
     return new ClaimChange(generation, all, List.of());
   }
 
@@ -139,13 +138,13 @@ public final class Coverage {
 
   /// The change is durable.
   public void onChanged(ClaimChange change) {
+    unconfirmed.remove(change);
     if (!change.isEmpty()) {
       generation++;
       bound.removeIf(it -> change.ended().contains(it.claim));
       spare.addAll(change.created());
-      if (unconfirmed.equals(change.created())) {
-        unconfirmed = List.of();
-      }
+      // The others are overtaken now, and create no more files.
+      unconfirmed.removeIf(other -> !other.hasFiles());
     }
   }
 
