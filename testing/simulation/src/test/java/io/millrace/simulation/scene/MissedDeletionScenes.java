@@ -208,15 +208,15 @@ public final class MissedDeletionScenes {
       // Neither a missing replica nor a single one delays the deletion.
       c.site.send(c.node(1), AdminRequests.reassign("orders", 0, List.of(1, 2, 4)));
       c.run(4);
-      assertThat(copies(c)).isNotEmpty().noneMatch(it -> it.startsWith("3:"));
+      assertThat(filesWithRecord(c)).isNotEmpty().noneMatch(it -> it.startsWith("3:"));
       c.place(ORDERS, 5);
       c.run(3);
-      assertThat(copies(c)).noneMatch(it -> it.startsWith("1:") || it.startsWith("4:"));
+      assertThat(filesWithRecord(c)).noneMatch(it -> it.startsWith("1:") || it.startsWith("4:"));
     }
   }
 
   /// A journal has a fixed size, so its entries take no space. Only an erasure overwrites them.
-  private static List<String> copies(TrashCluster c) {
+  private static List<String> filesWithRecord(TrashCluster c) {
     return c.search("v0").stream().filter(it -> !it.endsWith(Journal.FILE)).toList();
   }
 
