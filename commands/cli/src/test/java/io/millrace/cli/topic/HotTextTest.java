@@ -26,8 +26,8 @@ class HotTextTest {
             "flights",
             3,
             List.of(
-                new PartitionTraffic(0, first, first, 100, 2, keys),
-                new PartitionTraffic(1, second, second, 0, 0, List.of()))));
+                new PartitionTraffic(0, first, first, 100, 2, keys, 0),
+                new PartitionTraffic(1, second, second, 0, 0, List.of(), 0))));
   }
 
   @Test
@@ -55,7 +55,7 @@ class HotTextTest {
 
   @Test
   void anIdleTopicSaysSo() {
-    var idle = new PartitionTraffic(0, 0, 0, 0, 0, List.of());
+    var idle = new PartitionTraffic(0, 0, 0, 0, 0, List.of(), 0);
 
     assertThat(HotText.lines(new HotReport(new TopicTraffic("flights", 1, List.of(idle)))))
         .containsExactly("flights: No recent traffic in 1 partition, so there are no hot keys.");
@@ -82,7 +82,7 @@ class HotTextTest {
         .endsWith("topics=flights", "key.a%2Fb=0", "key.DFW=1");
     HotReport unknown =
         new HotReport(
-            new TopicTraffic("t", 1, List.of(new PartitionTraffic(0, 1, 1, 0, 0, List.of()))));
+            new TopicTraffic("t", 1, List.of(new PartitionTraffic(0, 1, 1, 0, 0, List.of(), 0))));
     assertThatThrownBy(() -> PlacementFile.lines(unknown, 2))
         .isInstanceOf(CommandFailure.class)
         .hasMessageContaining("no busy keys");

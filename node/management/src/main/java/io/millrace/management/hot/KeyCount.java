@@ -66,6 +66,11 @@ final class KeyCount {
     return olderBytes + newerBytes;
   }
 
+  /// The part of [#bytes] that has a key.
+  long keyedBytes() {
+    return older.getStreamLength() + newer.getStreamLength();
+  }
+
   /// The busiest keys first. Those that only the sketch's error brings in are left out.
   List<KeyTraffic> busiest() {
     FrequentItemsSketch<RecordKey> all = merged();

@@ -9,8 +9,15 @@ import java.util.List;
 /// @param sampled bytes that the keys' figures are parts of; 0 where no keys were counted
 /// @param error the margin of error of each key's bytes, at about 95 % confidence
 /// @param keys the busiest first
+/// @param keyed the part of `sampled` that has a key, busy or not
 public record PartitionTraffic(
-    int partition, long bytesIn, long size, long sampled, long error, List<KeyTraffic> keys) {
+    int partition,
+    long bytesIn,
+    long size,
+    long sampled,
+    long error,
+    List<KeyTraffic> keys,
+    long keyed) {
 
   /// The part of the partition's bytes that a key brings, from 0 to 1.
   public double share(KeyTraffic key) {

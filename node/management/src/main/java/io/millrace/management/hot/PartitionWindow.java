@@ -103,6 +103,7 @@ final class PartitionWindow {
         status.bytes(),
         counted == null ? 0 : counted.bytes(),
         counted == null ? 0 : counted.errorBytes(),
-        counted == null ? List.of() : counted.busiest());
+        counted == null ? List.of() : counted.busiest(),
+        counted == null ? 0 : counted.keyedBytes());
   }
 }

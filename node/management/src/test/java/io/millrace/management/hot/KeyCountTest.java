@@ -22,6 +22,17 @@ class KeyCountTest {
   }
 
   @Test
+  void keysThatAreTooSmallToListStillCountAsKeys() {
+    for (int i = 0; i < 120_000; i++) {
+      count.add(RecordKey.of("small-" + i % 2_000), 10);
+    }
+    count.addOther(7);
+
+    assertThat(count.keyedBytes()).isEqualTo(1_200_000);
+    assertThat(count.bytes()).isEqualTo(1_200_007);
+  }
+
+  @Test
   void keysOfTheLastHourLeave() {
     count.add(RecordKey.of("old"), 10);
     count.turn();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class TopicTrafficTest {
 
   private static PartitionTraffic partition(int index, long bytesIn) {
-    return new PartitionTraffic(index, bytesIn, 2 * bytesIn, 0, 0, List.of());
+    return new PartitionTraffic(index, bytesIn, 2 * bytesIn, 0, 0, List.of(), 0);
   }
 
   @Test
@@ -22,8 +22,8 @@ class TopicTrafficTest {
             800_000,
             2,
             List.of(
-                new KeyTraffic(RecordKey.of("DFW"), 500),
-                new KeyTraffic(RecordKey.of("a/b"), 400)));
+                new KeyTraffic(RecordKey.of("DFW"), 500), new KeyTraffic(RecordKey.of("a/b"), 400)),
+            0);
     TopicTraffic topic = new TopicTraffic("flights", 3, List.of(partition(0, 100_000), full));
     assertThat(ApiJson.readResponse(TrafficOperations.TOPIC_LOCAL, ApiJson.write(topic)))
         .isEqualTo(topic);

@@ -152,7 +152,8 @@ public record HotReport(TopicTraffic traffic, boolean compacted) {
 
   /// The part of a partition that has no keys, where that is most of it; else 0.
   private static double keyless(PartitionTraffic partition) {
-    double keyed = partition.keys().stream().mapToDouble(partition::share).sum();
+    double busiest = partition.keys().stream().mapToDouble(partition::share).sum();
+    double keyed = Math.max(busiest, (double) partition.keyed() / Math.max(1, partition.sampled()));
     boolean most = keyed < 0.5 && partition.keys().size() < NUMBERS.size();
     return partition.sampled() > 0 && most ? 1 - keyed : 0;
   }

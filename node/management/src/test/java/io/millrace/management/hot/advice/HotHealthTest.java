@@ -20,8 +20,8 @@ class HotHealthTest {
             "flights",
             2,
             List.of(
-                new PartitionTraffic(0, bytes, bytes, 10, 2, keys),
-                new PartitionTraffic(1, bytes / 9, bytes, 0, 0, List.of())));
+                new PartitionTraffic(0, bytes, bytes, 10, 2, keys, 0),
+                new PartitionTraffic(1, bytes / 9, bytes, 0, 0, List.of(), 0)));
     return List.of(new HotReport(flights));
   }
 

@@ -32,7 +32,7 @@ class HotReportTest {
             .reversed()
             .thenComparing(key -> key.key().text()));
     return new PartitionTraffic(
-        index, share * 10_000L, share * 10_000L, keys.isEmpty() ? 0 : share, 2, busiest);
+        index, share * 10_000L, share * 10_000L, keys.isEmpty() ? 0 : share, 2, busiest, 0);
   }
 
   private static String sentence(PartitionTraffic hot) {
@@ -62,8 +62,10 @@ class HotReportTest {
         .endsWith("because its busiest key, one, lands there.");
     assertThat(sentence(partition(0, 700, Map.of("a", 5, "b", 4, "c", 3, "d", 3))))
         .endsWith("because many keys land there, none of them large.");
-    assertThat(sentence(new PartitionTraffic(0, 7_000_000, 0, 100, 2, List.of())))
+    assertThat(sentence(new PartitionTraffic(0, 7_000_000, 0, 100, 2, List.of(), 0)))
         .endsWith("because producers choose it for records without a key.");
+    assertThat(sentence(new PartitionTraffic(0, 7_000_000, 0, 100, 2, List.of(), 100)))
+        .endsWith("because many keys land there, none of them large.");
     assertThat(sentence(partition(0, 700, Map.of()))).endsWith("and its keys are not known yet.");
   }
 
@@ -113,7 +115,7 @@ class HotReportTest {
 
   @Test
   void moreKeysOrPartitionsDoNotHelpRecordsWithoutAKey() {
-    PartitionTraffic chosen = new PartitionTraffic(0, 7_000_000, 0, 100, 2, List.of());
+    PartitionTraffic chosen = new PartitionTraffic(0, 7_000_000, 0, 100, 2, List.of(), 0);
     List<PartitionTraffic> all =
         List.of(chosen, partition(1, 100, Map.of()), partition(2, 100, Map.of()));
 
