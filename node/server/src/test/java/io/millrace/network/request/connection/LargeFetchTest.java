@@ -59,6 +59,8 @@ class LargeFetchTest extends LeaderStage {
     FetchResponseData expired = fetch(all().setSessionEpoch(0).setMaxWaitMs(50));
     assertThat(entries(expired)).hasSize(PARTITIONS).allMatch(it -> it.errorCode() == 0);
     IntStream.of(0, 1_089, 1_090, 1_099).forEach(this::append);
+    // A consumer sees the records once they are synced.
+    stage.pass(1_000);
 
     FetchRequestData next = all().setSessionId(expired.sessionId()).setSessionEpoch(1);
     next.forgottenTopicsData()
