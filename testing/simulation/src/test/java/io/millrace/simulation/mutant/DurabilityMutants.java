@@ -54,7 +54,8 @@ final class DurabilityMutants {
         SceneMutants.of(
             "the journal is created at the first write",
             "DiskScenes.theJournalIsReadyBeforeARestartedNodeServes",
-            in("directories.DirectoryJournal", "onLoaded").takes("anyMatch", false)),
+            in("directories.DirectoryJournal", "onLoaded").takes("anyMatch", false),
+            in("directories.DirectoryJournal", "claimEarly").isEmpty()),
         Mutant.of(
                 "a sync of the volume creates no claims",
                 READER + "power",
