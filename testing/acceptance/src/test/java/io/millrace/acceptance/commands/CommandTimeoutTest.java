@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,7 +68,7 @@ class CommandTimeoutTest {
               .strip()
               .split("; |\n", -1));
 
-  /// Commands that also use a worker, a database or a store.
+  /// Commands that also use a worker, a database, a store or files.
   private static final List<String> WORKER_COMMANDS =
       List.of(
           """
@@ -79,7 +80,7 @@ class CommandTimeoutTest {
           cdc status -b SERVER URL; cdc remove c --keep-slot URL
           cdc verify -b SERVER URL; cdc snapshot t -b SERVER URL
           tier restore --store file:DIR -b SERVER; backup restore --store file:DIR -b SERVER
-          backup create -b SERVER
+          backup create -b SERVER; apply -f DIR/topic.yaml -b SERVER; export -b SERVER
           """
               .strip()
               .split("; |\n", -1));
@@ -115,6 +116,9 @@ class CommandTimeoutTest {
   /// The worker sends a part of each response. The cluster and the databases send nothing.
   @Test
   void aWorkerThatStallsInItsResponse(@TempDir Path directory) throws IOException {
+    Files.writeString(
+        directory.resolve("topic.yaml"),
+        "{apiVersion: kafka.strimzi.io/v1beta2, kind: KafkaTopic, metadata: {name: t}, spec: {}}");
     var server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 1_000);
     server.createContext(
         "/",
