@@ -60,7 +60,7 @@ class JoiningTest {
                 "listeners=PLAINTEXT://127.0.0.1:0",
                 "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL")) {
       awaitLog(first, "missing.test:1: java.net.UnknownHostException");
-      awaitLog(first, ports.get(2) + ": \\S*ConnectException");
+      awaitLog(first, ports.get(2) + ": \\S*(ConnectException|Connection refused)");
       awaitLog(first, ports.get(1) + ": this node is not authorized");
       awaitLog(tls, ports.get(0) + ": \\S*( during the handshake|SSL)");
       assertThat(awaitLog(first, "Rejecting quorum requests"))
