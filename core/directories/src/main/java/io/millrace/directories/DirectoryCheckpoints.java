@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /// Gathers the offsets of one directory's logs, under their guards, for its [CheckpointFiles].
@@ -125,16 +126,9 @@ final class DirectoryCheckpoints {
 
   /// A log that has left the directory leaves nothing behind that another of the same name could
   /// take for its own: that one may begin at 0, and nothing of it is compacted. Blocks.
-  void forget(TopicPartition partition) throws IOException {
+  void forget(Predicate<TopicPartition> gone) throws IOException {
     synchronized (startsRound) {
-      files.drop(List.of(LOG_START_OFFSETS, COMPACTED), partition::equals);
-    }
-  }
-
-  /// Saves [#forget] a write for each compacted partition of a deleted topic. Blocks.
-  void forgetCompaction(String topic) throws IOException {
-    synchronized (startsRound) {
-      files.drop(List.of(COMPACTED), each -> each.topic().equals(topic));
+      files.drop(List.of(LOG_START_OFFSETS, COMPACTED), gone);
     }
   }
 

@@ -29,8 +29,13 @@ public interface DirectoryTrash {
       return null;
     }
 
-    /// Gives the partition's staged log, if there is one, its final folder name.
-    default void adopt(TopicIdPartition partition) throws IOException {}
+    /// Gives the partition's staged log, if there is one, its final folder name. As for a new log,
+    /// the first flush makes that name durable.
+    ///
+    /// @return what is known of the partition's folder
+    default LogOpenState adopt(TopicIdPartition partition) throws IOException {
+      return LogOpenState.unknown(partition.topicId());
+    }
 
     /// Corrects the checkpointed state of a folder that was adopted just now, or just before a
     /// crash.
@@ -70,11 +75,18 @@ public interface DirectoryTrash {
   /// Adds any other `-stray` folder, which may be deleted together with its topic.
   default void addStray(LogDirectory directory, Path folder, TopicPartition partition) {}
 
-  /// Takes the folder of a closed log whose topic is deleted.
+  /// Writes what [#keepDeleted] needs into the folder of a log whose topic is deleted, unsynced.
+  ///
+  /// @return false if the log will not be kept
+  default boolean prepareDeleted(HostedLog hosted, DeletionReason.TopicDeleted deletion)
+      throws IOException {
+    return false;
+  }
+
+  /// Takes the folder of that log once it is closed. The caller syncs the directory.
   ///
   /// @return false if the caller must delete it
-  default boolean keepDeleted(HostedLog hosted, DeletionReason.TopicDeleted deletion)
-      throws IOException {
+  default boolean keepDeleted(HostedLog hosted) throws IOException {
     return false;
   }
 

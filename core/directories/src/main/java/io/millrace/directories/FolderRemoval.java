@@ -3,6 +3,7 @@ package io.millrace.directories;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.DiskFullException;
 import io.millrace.runtime.EventLoop;
+import io.millrace.runtime.ShortageException;
 import io.millrace.runtime.WorkerShare;
 import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
@@ -70,8 +71,26 @@ final class FolderRemoval {
   /// Renames the folder of a deleted partition, and removes it after the delay.
   void removeFolder(LogDirectory directory, Path folder, TopicPartition partition, long delayMs)
       throws IOException {
-    Path marked = rename(directory, folder, partition, DELETE_SUFFIX);
-    removeFiles(directory, List.of(marked), delayMs);
+    removeFolders(directory, Map.of(folder, partition), delayMs);
+  }
+
+  /// The same for several folders, with one sync.
+  void removeFolders(LogDirectory directory, Map<Path, TopicPartition> folders, long delayMs)
+      throws IOException {
+    List<Path> marked = new ArrayList<>();
+    ShortageException shortage = null;
+    for (var folder : folders.entrySet()) {
+      try {
+        marked.add(renameUnsynced(directory, folder.getKey(), folder.getValue(), DELETE_SUFFIX));
+      } catch (ShortageException e) {
+        shortage = e;
+      }
+    }
+    world.disk().syncDirectory(directory.path());
+    removeFiles(directory, marked, delayMs);
+    if (shortage != null) {
+      throw shortage;
+    }
   }
 
   /// Frees a folder's space before it returns. A full disk may refuse even the rename. Nothing is

@@ -196,7 +196,7 @@ public final class FutureLogs {
 
   private void forget(HostedLog old) {
     try {
-      owner.checkpoints(old.directory()).forget(old.partition());
+      owner.checkpoints(old.directory()).forget(old.partition()::equals);
     } catch (IOException e) {
       owner.fail(old.directory(), e);
     }

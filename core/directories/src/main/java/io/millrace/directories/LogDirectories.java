@@ -297,52 +297,34 @@ public final class LogDirectories {
     TopicIdPartition id = new TopicIdPartition(topicId, partition);
     LogDirectory home = Objects.requireNonNullElse(trash.staging().directoryOf(id), directory);
     checkpoints(home).clearFor(partition);
-    trash.staging().adopt(id);
+    LogOpenState adopted = trash.staging().adopt(id);
     Path folder = home.path().resolve(partition.toString());
     PartitionLog log =
         PartitionLog.open(
-            environment,
-            folder,
-            logConfig,
-            trash.staging().openState(home, folder, LogOpenState.unknown(topicId)));
+            environment, folder, logConfig, trash.staging().openState(home, folder, adopted));
     HostedLog hosted = new HostedLog(partition, topicId, home, log);
     register(hosted, null);
     return hosted;
   }
 
-  /// Takes the log out at once: the folder goes to the trash, or is renamed to `-delete` and
-  /// removed after `file.delete.delay.ms`. Blocks (a few system calls, and a sync of the log that
-  /// is under way). The caller has stopped using the log and does not hold its guard.
+  /// Takes logs out at once: each folder goes to the trash, or is renamed to `-delete` and removed
+  /// after `file.delete.delay.ms`. Blocks for a few syncs. The caller has stopped using the logs
+  /// and holds none of their guards.
+  public void delete(Map<TopicPartition, DeletionReason> reasons) throws IOException {
+    Map<LogDirectory, Map<LogEntry, DeletionReason>> logs = new LinkedHashMap<>();
+    reasons.forEach((partition, reason) -> {
+      if (entry(partition) instanceof LogEntry entry) {
+        logs.computeIfAbsent(entry.hosted.directory(), _ -> new LinkedHashMap<>())
+            .put(entry, reason);
+      }
+    });
+    for (var each : logs.entrySet()) {
+      new LogDeletion(world.disk(), this, each.getKey(), removal).run(each.getValue());
+    }
+  }
+
   public void delete(TopicPartition partition, DeletionReason reason) throws IOException {
-    LogEntry entry = table.remove(partition);
-    if (entry == null) {
-      return;
-    }
-    PartitionLog log = entry.hosted.log();
-    synchronized (entry.upkeep) {
-      entry.gone = true;
-      try {
-        log.removal().listener().beforeTruncation(0);
-      } finally {
-        log.abandon();
-      }
-      boolean kept =
-          switch (reason) {
-            case DeletionReason.TopicDeleted deleted -> trash.keepDeleted(entry.hosted, deleted);
-            case DeletionReason.Reassigned moved ->
-                trash.keepReassigned(
-                    entry.hosted, ClosedLog.of(log, moved.uncommittedOffset()), moved);
-          };
-      if (!kept) {
-        removal.removeFolder(
-            entry.hosted.directory(), log.dir(), partition, log.config().fileDeleteDelayMs());
-      }
-    }
-    inventory.onChange();
-    if (reason instanceof DeletionReason.TopicDeleted) {
-      checkpoints(entry.hosted.directory()).forgetCompaction(partition.topic());
-    }
-    checkpoints(entry.hosted.directory()).forget(partition);
+    delete(Map.of(partition, reason));
   }
 
   /// Tells through whom the background duties reach the log. A log without an owner is left alone.

@@ -7,6 +7,7 @@ import io.millrace.runtime.World;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /// What the trash needs of [LogDirectories].
@@ -27,10 +28,9 @@ record TrashDuty(World world, LogDirectories owner, FolderRemoval removal) imple
   }
 
   @Override
-  public void deleteLater(
-      LogDirectory directory, Path folder, TopicPartition partition, long delayMs)
+  public void deleteLater(LogDirectory directory, Map<Path, TopicPartition> folders, long delayMs)
       throws IOException {
-    removal.removeFolder(directory, folder, partition, delayMs);
+    removal.removeFolders(directory, folders, delayMs);
   }
 
   @Override

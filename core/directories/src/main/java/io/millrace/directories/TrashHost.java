@@ -6,6 +6,7 @@ import io.millrace.runtime.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /// What the trash needs of the log directories.
@@ -17,8 +18,8 @@ public interface TrashHost {
   void deleteAtOnce(LogDirectory directory, Path folder, TopicPartition partition)
       throws IOException;
 
-  /// As [#deleteAtOnce], but after a delay in which readers can finish. Blocks.
-  void deleteLater(LogDirectory directory, Path folder, TopicPartition partition, long delayMs)
+  /// As [#deleteAtOnce], but durably, and after a delay in which readers can finish. Blocks.
+  void deleteLater(LogDirectory directory, Map<Path, TopicPartition> folders, long delayMs)
       throws IOException;
 
   void writeCheckpoints(LogDirectory directory) throws IOException;

@@ -34,8 +34,10 @@ import io.millrace.runtime.PeriodicTask;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -320,9 +322,7 @@ public final class Partitions implements ImageListener {
     if (topics != null) {
       missing.onImage(image.topics());
       TopicTable.Draft draft = table.draft();
-      for (Uuid deleted : topics.deletedTopicIds()) {
-        deleteTopic(draft, deleted);
-      }
+      deleteTopics(draft, topics.deletedTopicIds());
       for (TopicDelta topic :
           topics.changedTopics().values().stream()
               .sorted(Comparator.comparing(TopicDelta::name))
@@ -386,7 +386,10 @@ public final class Partitions implements ImageListener {
         int handoverEpoch =
             ReplicaPlacement.handoverEpoch(
                 topic.image().partitions().get(index), change.getValue(), brokerId);
-        delete(partition, new DeletionReason.Reassigned(partition.highWatermark(), handoverEpoch));
+        delete(
+            Map.of(
+                partition,
+                new DeletionReason.Reassigned(partition.highWatermark(), handoverEpoch)));
       }
     }
   }
@@ -425,17 +428,26 @@ public final class Partitions implements ImageListener {
     }
   }
 
-  private void deleteTopic(TopicTable.Draft draft, Uuid topicId) {
-    HostedTopic topic = draft.topic(topicId);
-    for (int i = 0; topic != null && i < topic.bound(); i++) {
-      if (topic.partition(i) instanceof Partition it) {
-        draft.remove(topicId, i);
-        delete(it, new DeletionReason.TopicDeleted(it.highWatermark(), it.isInSync()));
+  private void deleteTopics(TopicTable.Draft draft, Set<Uuid> topicIds) {
+    Map<Partition, DeletionReason> reasons = new LinkedHashMap<>();
+    for (Uuid topicId : topicIds) {
+      HostedTopic topic = draft.topic(topicId);
+      for (int i = 0; topic != null && i < topic.bound(); i++) {
+        if (topic.partition(i) instanceof Partition it) {
+          draft.remove(topicId, i);
+          reasons.put(it, new DeletionReason.TopicDeleted(it.highWatermark(), it.isInSync()));
+        }
       }
     }
+    delete(reasons);
   }
 
-  private void delete(Partition partition, DeletionReason reason) {
+  private void delete(Map<Partition, DeletionReason> reasons) {
+    reasons.forEach(this::retire);
+    logs.delete(reasons);
+  }
+
+  private void retire(Partition partition, DeletionReason reason) {
     TopicIdPartition id = partition.id();
     PartitionRegistration assigned = lastImage.topics().getPartition(id.topicId(), id.partition());
     Invariant.check(
@@ -450,7 +462,6 @@ public final class Partitions implements ImageListener {
     copies.forget(id);
     fetchers.unfollow(partition);
     moves.cancel(partition.topicPartition());
-    logs.delete(partition, reason);
   }
 
   private void reconfigure(HostedTopic topic, TopicSettings topicSettings) {

@@ -12,7 +12,11 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.state.TopicSettings;
 import io.millrace.runtime.ShortageException;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.TopicIdPartition;
@@ -186,25 +190,35 @@ final class ReplicaLogs {
         directory,
         partition,
         () -> directories.create(environment, partition, id.topicId(), directory, settings.log()),
-        () -> delete(directory, partition, new DeletionReason.Reassigned()));
+        () -> delete(directory, Map.of(partition, new DeletionReason.Reassigned())));
   }
 
-  void delete(Partition partition, DeletionReason reason) {
-    LogDirectory directory = partition.hosted().directory();
-    folders.run(
-        directory,
-        partition.topicPartition(),
-        () -> {
-          partition.awaitSteps();
-          delete(directory, partition.topicPartition(), reason);
-        });
+  /// The logs of one directory share their syncs.
+  void delete(Map<Partition, DeletionReason> reasons) {
+    Map<LogDirectory, List<Partition>> byDirectory = new LinkedHashMap<>();
+    for (Partition partition : reasons.keySet()) {
+      byDirectory
+          .computeIfAbsent(partition.hosted().directory(), _ -> new ArrayList<>())
+          .add(partition);
+    }
+    byDirectory.forEach((directory, partitions) -> {
+      Map<TopicPartition, DeletionReason> logs = new LinkedHashMap<>();
+      partitions.forEach(it -> logs.put(it.topicPartition(), reasons.get(it)));
+      folders.run(
+          directory,
+          List.copyOf(logs.keySet()),
+          () -> {
+            partitions.forEach(Partition::awaitSteps);
+            delete(directory, logs);
+          });
+    });
   }
 
-  private void delete(LogDirectory directory, TopicPartition partition, DeletionReason reason) {
+  private void delete(LogDirectory directory, Map<TopicPartition, DeletionReason> logs) {
     try {
-      directories.delete(partition, reason);
+      directories.delete(logs);
     } catch (IOException e) {
-      LOG.error("{} cannot be deleted", partition, e);
+      LOG.error("{} cannot be deleted", logs.keySet(), e);
       directories.fail(directory, e);
     }
   }
@@ -218,7 +232,9 @@ final class ReplicaLogs {
         && !kept.topicId().equals(id.topicId())) {
       var reason = new DeletionReason.TopicDeleted(kept.log().recoveryPoint(), true);
       return folders.run(
-          kept.directory(), partition, () -> delete(kept.directory(), partition, reason));
+          kept.directory(),
+          List.of(partition),
+          () -> delete(kept.directory(), Map.of(partition, reason)));
     }
     return true;
   }

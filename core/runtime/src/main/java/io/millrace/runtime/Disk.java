@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// the same call may succeed later.
 public interface Disk {
 
+  int MAX_CONCURRENT_SYNCS = 32;
+
   /// Opens for reading and writing, creating an empty file if there is none. The caller owns the
   /// one reference that the file starts with.
   ///
@@ -125,6 +127,12 @@ public interface Disk {
 
   /// Makes created, renamed and deleted entries of the directory durable.
   void syncDirectory(Path directory) throws IOException;
+
+  /// Syncs files and directories at the same time, and skips those that are missing. Until it
+  /// returns, any of them may be durable without the others.
+  ///
+  /// @param paths at most [#MAX_CONCURRENT_SYNCS], on one device
+  void syncConcurrently(List<Path> paths) throws IOException;
 
   /// The volume of a directory, where one sync of it is cheaper than syncs of so many files, and as
   /// safe. Else null.

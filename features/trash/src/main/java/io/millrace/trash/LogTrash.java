@@ -44,6 +44,9 @@ public final class LogTrash implements RemovalListener {
   /// Null while the start is settled.
   private @Nullable Raise raise;
 
+  /// The note of the whole log, once its topic is deleted and it is kept.
+  private @Nullable TrashNote deleted;
+
   LogTrash(Trash trash, HostedLog hosted) {
     this.trash = trash;
     this.hosted = hosted;
@@ -231,10 +234,10 @@ public final class LogTrash implements RemovalListener {
     return tails().release();
   }
 
-  /// Moves the folder of a deleted topic's log, which is closed, into the trash.
+  /// Writes the note of a deleted topic's log into its folder.
   ///
-  /// @return false if the caller must delete it
-  boolean keepDeleted(long highWatermark, boolean inSync) throws IOException {
+  /// @return false if the log is not kept
+  boolean prepareDeleted(long highWatermark, boolean inSync) throws IOException {
     sync();
     TrashRules.Deletion deletion = trash.rules().deletion(id.topicId());
     if (deletion == TrashRules.Deletion.UNRECORDED ? !isEnabled() : deletion.isFinal()) {
@@ -248,20 +251,32 @@ public final class LogTrash implements RemovalListener {
             log,
             highWatermark,
             inSync && log.corruption().isEmpty());
-    Path folder = trash.host.newFolder(hosted.directory(), hosted.partition());
     try {
       trash.staging().forget(log.dir());
       NoteFile.append(trash.disk, log.dir().resolve(TrashNote.FILE), note.fields());
-      if (log.config().syncsBeforeAck()) {
-        TrashItem.syncFolder(trash.disk, log.dir());
-      }
+    } catch (DiskFullException _) {
+      trash.onEvicted(hosted.directory(), hosted.partition());
+      return false;
+    }
+    deleted = note;
+    return true;
+  }
+
+  /// Moves the folder of that log, which is closed now, into the trash.
+  ///
+  /// @return false if the caller must delete it
+  boolean keepDeleted() throws IOException {
+    if (deleted == null) {
+      return false;
+    }
+    Path folder = trash.host.newFolder(hosted.directory(), hosted.partition());
+    try {
       trash.disk.rename(log.dir(), folder);
     } catch (DiskFullException _) {
       trash.onEvicted(hosted.directory(), hosted.partition());
       return false;
     }
-    trash.disk.syncDirectory(hosted.directory().path());
-    trash.add(hosted.directory(), folder, note);
+    trash.add(hosted.directory(), folder, deleted);
     return true;
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.trash;
 
 import io.millrace.directories.DirectoryTrash;
+import io.millrace.log.FlushTicket;
 import io.millrace.log.LogOpenState;
 import io.millrace.log.LogView;
 import io.millrace.log.OpenTransactions;
@@ -217,7 +218,13 @@ public final class Staging implements DirectoryTrash.StagedLogs {
           .anyMatch(producer -> producer.currentTxnStartOffset() >= 0)) {
         throw new IOException("an open transaction cannot be ended");
       }
-      log.close();
+      // The sync of the whole folder follows.
+      FlushTicket last = log.flusher().beginClose(false);
+      if (last != null) {
+        last.write();
+        last.skipSyncs();
+        last.run();
+      }
     } finally {
       log.abandon();
     }
@@ -225,6 +232,7 @@ public final class Staging implements DirectoryTrash.StagedLogs {
     LogExtent whole = LogExtent.of(log, target.start, log.logEndOffset());
     staged.update(it -> note(target, whole, true, it.source()));
     staged.sync();
+    staged.markVerified();
     return log.localStartOffset();
   }
 
@@ -268,13 +276,17 @@ public final class Staging implements DirectoryTrash.StagedLogs {
   }
 
   @Override
-  public void adopt(TopicIdPartition partition) throws IOException {
+  public LogOpenState adopt(TopicIdPartition partition) throws IOException {
     if (find(partition) instanceof TrashItem item) {
       trash.disk.rename(
           item.folder(), item.directory().path().resolve(partition.topicPartition().toString()));
       trash.take(item);
-      trash.disk.syncDirectory(item.directory().path());
+      // A power failure may have undone an earlier adoption, and torn what was appended after it.
+      if (item.isVerified()) {
+        return new LogOpenState(0, 0, LastStop.KILLED, partition.topicId());
+      }
     }
+    return LogOpenState.unknown(partition.topicId());
   }
 
   @Override
@@ -316,6 +328,8 @@ public final class Staging implements DirectoryTrash.StagedLogs {
               .toList();
     }
     if (!folders.isEmpty()) {
+      // Under its staged name, a folder without a note would be no item.
+      trash.disk.syncDirectory(directory.path());
       trash.host.writeCheckpoints(directory);
     }
     for (Path folder : folders) {

@@ -64,6 +64,7 @@ public final class Trash implements DirectoryTrash {
   private final ArrayDeque<Eviction> evictions = new ArrayDeque<>();
   private final Map<LogDirectory, Summary> summaries = new LinkedHashMap<>();
   private final Staging staging;
+  private final LogEnvironment environment;
   final StrayLogs strays = new StrayLogs(this);
   final TrashRemoval removal = new TrashRemoval(this);
   private long evictionCount;
@@ -75,6 +76,7 @@ public final class Trash implements DirectoryTrash {
     this.world = world;
     this.disk = world.disk();
     this.host = host;
+    this.environment = new LogEnvironment(world, LogReports.NONE);
     this.staging = new Staging(this, world.clock().nanos());
   }
 
@@ -119,9 +121,15 @@ public final class Trash implements DirectoryTrash {
   }
 
   @Override
-  public boolean keepDeleted(HostedLog hosted, DeletionReason.TopicDeleted deletion)
+  public boolean prepareDeleted(HostedLog hosted, DeletionReason.TopicDeleted deletion)
       throws IOException {
-    return LogTrash.of(hosted.trashable()).keepDeleted(deletion.highWatermark(), deletion.inSync());
+    return LogTrash.of(hosted.trashable())
+        .prepareDeleted(deletion.highWatermark(), deletion.inSync());
+  }
+
+  @Override
+  public boolean keepDeleted(HostedLog hosted) throws IOException {
+    return LogTrash.of(hosted.trashable()).keepDeleted();
   }
 
   @Override
@@ -337,7 +345,7 @@ public final class Trash implements DirectoryTrash {
 
   PartitionLog open(Path folder, boolean tiered, LogOpenState state) throws IOException {
     return PartitionLog.open(
-        new LogEnvironment(world, LogReports.NONE),
+        environment,
         folder,
         LogConfig.DEFAULTS.with(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, tiered),
         state);
@@ -365,7 +373,11 @@ public final class Trash implements DirectoryTrash {
 
   /// For a command, or for the restore or import that has staged the item.
   public void purge(TrashItem item) throws IOException {
-    removal.delete(item, 0);
+    purge(List.of(item));
+  }
+
+  public void purge(List<TrashItem> items) throws IOException {
+    removal.delete(items);
   }
 
   synchronized void onEvicted(LogDirectory directory, TopicPartition partition) {

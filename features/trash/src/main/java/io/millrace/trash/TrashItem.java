@@ -1,15 +1,17 @@
 package io.millrace.trash;
 
+import io.millrace.directories.FolderSync;
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.runtime.Disk;
-import io.millrace.runtime.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -32,6 +34,7 @@ public final class TrashItem {
   private volatile long bytes;
   private volatile boolean removed;
   private volatile boolean evicted;
+  private volatile boolean verified;
   private volatile boolean missedUpdate;
   private volatile long intactBelow = Long.MAX_VALUE;
 
@@ -94,6 +97,15 @@ public final class TrashItem {
   /// The size of its segments at the last sync.
   public long bytes() {
     return bytes;
+  }
+
+  /// Whether this process has recovered and synced all its files.
+  boolean isVerified() {
+    return verified;
+  }
+
+  void markVerified() {
+    verified = true;
   }
 
   boolean isRemoved() {
@@ -189,21 +201,47 @@ public final class TrashItem {
   /// Makes all earlier changes durable, also those that another thread is still syncing. Blocks,
   /// mostly without the lock.
   void sync() throws IOException {
-    long covered = changes.get();
-    if (removed || syncedChanges.get() >= covered) {
+    sync(List.of(this));
+  }
+
+  /// The same for items of one directory, which share their syncs.
+  static void sync(List<TrashItem> items) throws IOException {
+    Map<TrashItem, Long> covered = new LinkedHashMap<>();
+    for (TrashItem item : items) {
+      long changes = item.changes.get();
+      if (!item.removed && item.syncedChanges.get() < changes) {
+        covered.put(item, changes);
+      }
+    }
+    if (covered.isEmpty()) {
       return;
     }
+    var sync = new FolderSync(items.getFirst().disk);
+    try {
+      for (TrashItem item : List.copyOf(covered.keySet())) {
+        if (!item.addTo(sync)) {
+          covered.remove(item);
+        }
+      }
+      sync.addEntries(items.getFirst().directory.path());
+      sync.run();
+      covered.forEach((item, changes) -> item.syncedChanges.accumulateAndGet(changes, Math::max));
+    } finally {
+      items.getFirst().onChange.run();
+    }
+  }
+
+  /// @return false if the folder is gone
+  private boolean addTo(FolderSync sync) throws IOException {
     try {
       shortenNote();
-      bytes = syncFolder(disk, folder);
-      disk.syncDirectory(directory.path());
-      syncedChanges.accumulateAndGet(covered, Math::max);
+      bytes = sync.add(folder);
+      return true;
     } catch (IOException e) {
       if (exists() && !(e instanceof NoSuchFileException)) {
         throw e;
       }
-    } finally {
-      onChange.run();
+      return false;
     }
   }
 
@@ -216,23 +254,10 @@ public final class TrashItem {
     }
   }
 
-  /// @return the size of its segments
-  static long syncFolder(Disk disk, Path folder) throws IOException {
-    long bytes = 0;
-    for (String name : disk.list(folder)) {
-      Path path = folder.resolve(name);
-      if (!disk.isDirectory(path) && disk.size(path) > 0) {
-        DiskFile file = disk.openForRead(path);
-        try {
-          file.sync();
-          bytes += LogFiles.is(name, LogFiles.LOG) ? file.size() : 0;
-        } finally {
-          file.release();
-        }
-      }
-    }
-    disk.syncDirectory(folder);
-    return bytes;
+  static void syncFolder(Disk disk, Path folder) throws IOException {
+    var sync = new FolderSync(disk);
+    sync.add(folder);
+    sync.run();
   }
 
   /// The base offset of the segment that holds `offset`, given a folder's file names; 0 if none

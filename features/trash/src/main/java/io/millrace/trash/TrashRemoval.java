@@ -7,8 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -20,6 +23,9 @@ record TrashRemoval(Trash trash) {
   static final long AT_ONCE = -1;
 
   private static final long RESERVE_BYTES = 2L << 30;
+
+  /// So many items share their syncs.
+  private static final int BATCH_ITEMS = 256;
 
   private static final Comparator<TrashItem> EVICTION_ORDER =
       Comparator.comparing((TrashItem item) -> item.note().cause())
@@ -41,18 +47,18 @@ record TrashRemoval(Trash trash) {
   /// Deletes the items that are due, and the expired parts of the others, which it then syncs.
   void expire(LogDirectory directory, BooleanSupplier stopped) throws IOException {
     long oldestMs = trash.world.clock().finalExpiryMs() - trash.rules().retentionMs();
-    for (TrashItem item : trash.itemsIn(directory)) {
+    var batches = trash.itemsIn(directory).stream().gather(Gatherers.windowFixed(BATCH_ITEMS));
+    for (List<TrashItem> batch : batches.toList()) {
       if (stopped.getAsBoolean()) {
         return;
       }
-      if (verdict(item.note()).isDue()) {
-        delete(item, 0);
-      } else {
+      delete(batch.stream().filter(item -> verdict(item.note()).isDue()).toList());
+      for (TrashItem item : batch) {
         if (item.note().cause().isHead()) {
           item.expireBefore(oldestMs);
         }
-        item.sync();
       }
+      TrashItem.sync(batch);
     }
   }
 
@@ -140,13 +146,24 @@ record TrashRemoval(Trash trash) {
       trash.onEvicted(item.directory(), note.partition().topicPartition());
       item.markEvicted();
     }
-    delete(item, AT_ONCE);
+    if (trash.take(item)) {
+      delete(item.directory(), item.folder(), note.partition().topicPartition(), AT_ONCE);
+    }
     return true;
   }
 
-  void delete(TrashItem item, long delayMs) throws IOException {
-    if (trash.take(item)) {
-      delete(item.directory(), item.folder(), item.note().partition().topicPartition(), delayMs);
+  /// Deletes items durably, with one sync of each directory.
+  void delete(List<TrashItem> items) throws IOException {
+    Map<LogDirectory, Map<Path, TopicPartition>> folders = new LinkedHashMap<>();
+    for (TrashItem item : items) {
+      if (trash.take(item)) {
+        folders
+            .computeIfAbsent(item.directory(), _ -> new LinkedHashMap<>())
+            .put(item.folder(), item.note().partition().topicPartition());
+      }
+    }
+    for (var each : folders.entrySet()) {
+      trash.host.deleteLater(each.getKey(), each.getValue(), 0);
     }
   }
 
@@ -155,7 +172,7 @@ record TrashRemoval(Trash trash) {
     if (delayMs == AT_ONCE) {
       trash.host.deleteAtOnce(directory, folder, partition);
     } else {
-      trash.host.deleteLater(directory, folder, partition, delayMs);
+      trash.host.deleteLater(directory, Map.of(folder, partition), delayMs);
     }
   }
 }

@@ -48,6 +48,7 @@ final class DiskIo {
   private int mount;
   private boolean mounted;
   private long usedBytes;
+  private boolean overlapsNext;
 
   DiskIo(
       String name,
@@ -147,6 +148,11 @@ final class DiskIo {
         && equals(loop.node().disk().io());
   }
 
+  /// @param overlaps whether that call runs during the previous one, and so takes no time
+  void overlapNextCall(boolean overlaps) {
+    overlapsNext = overlaps;
+  }
+
   /// Every operation begins here: it is traced, takes its time, and may fail or be the node's last.
   void begin(Operation kind, Path path, String what, long detail) throws IOException {
     begin(kind, path, what, detail, () -> {});
@@ -155,6 +161,8 @@ final class DiskIo {
   /// @param partly what a crash in the middle leaves of the operation
   private void begin(Operation kind, Path path, String what, long detail, Runnable partly)
       throws IOException {
+    boolean overlaps = overlapsNext;
+    overlapsNext = false;
     onMount(mount);
     long which = (long) path.toString().hashCode() << 32;
     scheduler.trace().add(scheduler.now(), name, what, which ^ detail);
@@ -163,7 +171,7 @@ final class DiskIo {
       crasher.crash(faults.takeCrash() == Crash.POWER);
       throw new NodeCrashed(name);
     }
-    long nanos = faults.nanos(kind, scheduler.now());
+    long nanos = overlaps ? 0 : faults.nanos(kind, scheduler.now());
     elapse(kind, path, what, nanos + faults.hangNanos(path, scheduler.now() + nanos));
     try {
       faults.check(kind, path);

@@ -429,6 +429,28 @@ public final class VirtualDisk implements Disk {
     entries.sync(entries.directory(directory));
   }
 
+  /// Takes the time of one sync. It begins at the end, in case a caller relies on its order.
+  @Override
+  public void syncConcurrently(List<Path> paths) throws IOException {
+    boolean overlaps = false;
+    for (Path path : paths.reversed()) {
+      if (entries.find(path) instanceof FileContent) {
+        DiskFile file = openForRead(path);
+        try {
+          io.overlapNextCall(overlaps);
+          file.sync();
+        } finally {
+          file.release();
+        }
+        overlaps = true;
+      } else if (entries.find(path) != null) {
+        io.overlapNextCall(overlaps);
+        syncDirectory(path);
+        overlaps = true;
+      }
+    }
+  }
+
   @Override
   public @Nullable Volume volumeToSync(Path directory, int files) {
     return files < faults.volumeSyncFiles()

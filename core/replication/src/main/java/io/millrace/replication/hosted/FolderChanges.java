@@ -9,6 +9,7 @@ import io.millrace.runtime.Workers;
 import io.millrace.runtime.World;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,11 +59,11 @@ public final class FolderChanges {
             created.completeExceptionally(e);
           }
         };
-    if (!run(directory, partition, change)) {
+    if (!run(directory, List.of(partition), change)) {
       thread(directory)
           .execute(
               counted(
-                  partition,
+                  List.of(partition),
                   () -> {
                     if (created.state() == Future.State.SUCCESS) {
                       undoOrKeep(created.resultNow(), undo);
@@ -77,18 +78,22 @@ public final class FolderChanges {
   }
 
   /// @return false if the change continues in the background
-  public boolean run(LogDirectory directory, TopicPartition partition, Runnable change) {
+  public boolean run(LogDirectory directory, List<TopicPartition> partitions, Runnable change) {
     return directory
         .monitor()
         .runOrDetach(
-            thread(directory), counted(partition, change), () -> directory.has(Impairment.STALLED));
+            thread(directory),
+            counted(partitions, change),
+            () -> directory.has(Impairment.STALLED));
   }
 
-  private Runnable counted(TopicPartition partition, Runnable change) {
-    pending.merge(partition, 1, Integer::sum);
+  private Runnable counted(List<TopicPartition> partitions, Runnable change) {
+    partitions.forEach(partition -> pending.merge(partition, 1, Integer::sum));
     return () -> {
       change.run();
-      pending.computeIfPresent(partition, (_, count) -> count == 1 ? null : count - 1);
+      for (TopicPartition partition : partitions) {
+        pending.computeIfPresent(partition, (_, count) -> count == 1 ? null : count - 1);
+      }
     };
   }
 

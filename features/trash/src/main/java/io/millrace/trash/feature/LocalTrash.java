@@ -27,8 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -40,7 +42,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
-/// This broker's part of the operations. Thread-safe; file operations run on one worker at a time.
+/// This broker's part of the operations. Thread-safe; one change of the files runs at a time.
 final class LocalTrash {
   /// @param topicId adds the details that a restore of this topic needs
   record Query(@Nullable String topicId) {}
@@ -98,13 +100,17 @@ final class LocalTrash {
 
   private static final int MAX_ATTEMPTS = 100;
 
+  /// So many logs are staged at a time, because each waits for several syncs.
+  private static final int WRITERS = 8;
+
   private final BrokerContext broker;
   private final Trash trash;
   private final TopicHistory history;
   private final OffsetTrash offsets;
   private final Workers reader;
-  private final Workers writer;
+  private final Workers writers;
   private final ArrayDeque<Attempt> attempts = new ArrayDeque<>();
+  private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(true);
 
   LocalTrash(BrokerContext broker, TopicHistory history, OffsetTrash offsets) {
     this.broker = broker;
@@ -112,7 +118,18 @@ final class LocalTrash {
     this.history = history;
     this.offsets = offsets;
     this.reader = new WorkerShare(broker.world().workers(), 1);
-    this.writer = new WorkerShare(broker.world().workers(), 1);
+    this.writers = new WorkerShare(broker.world().dedicatedWorkers("trash", WRITERS), WRITERS);
+  }
+
+  /// Starts a change when the previous one has ended.
+  private synchronized <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> change) {
+    CompletableFuture<T> result = lastChange.handle((_, _) -> true).thenCompose(_ -> change.get());
+    lastChange = result;
+    return result;
+  }
+
+  private <T> CompletableFuture<T> write(Job<T> job) {
+    return inTurn(() -> run(writers, job));
   }
 
   private static <T> CompletableFuture<T> run(Workers workers, Job<T> job) {
@@ -315,7 +332,14 @@ final class LocalTrash {
     if (attempt == null) {
       history.renew(sourceId);
       attempt =
-          new Attempt(request.attempt, run(writer, () -> stageAll(request, sourceId, targetId)));
+          new Attempt(
+              request.attempt,
+              inTurn(() ->
+                  run(writers, () -> dropStaged(targetId))
+                      .thenCompose(isNew ->
+                          isNew
+                              ? stageAll(request, sourceId, targetId)
+                              : CompletableFuture.completedFuture(Map.of()))));
       attempts.add(attempt);
       if (attempts.size() > MAX_ATTEMPTS) {
         attempts.remove();
@@ -334,40 +358,47 @@ final class LocalTrash {
         >= (created ? 1 : Math.max(1, request.logs.size()));
   }
 
-  private Map<Integer, Long> stageAll(Stage request, Uuid sourceId, Uuid targetId)
-      throws IOException {
-    Map<Integer, Long> localStarts = new TreeMap<>();
-    if (!dropStaged(targetId)) {
-      return localStarts;
-    }
+  /// Ends when no log is being staged any more, also after a failure.
+  private CompletableFuture<Map<Integer, Long>> stageAll(
+      Stage request, Uuid sourceId, Uuid targetId) {
     Map<String, TrashItem> items =
         trash.itemsOf(sourceId, _ -> true).stream()
             .collect(Collectors.toMap(TrashItem::name, item -> item, (first, _) -> first));
+    Map<Integer, Long> localStarts = new ConcurrentSkipListMap<>();
+    var failed = new AtomicBoolean();
+    List<CompletableFuture<?>> logs = new ArrayList<>();
     for (StagedLog log : request.logs) {
-      TrashItem item = items.get(log.item);
-      OwnedLog live =
-          hosted(new TopicIdPartition(sourceId, log.source)) instanceof Partition partition
-              ? new OwnedLog(partition.hosted(), partition)
-              : null;
-      if (log.item == null ? live == null : item == null) {
-        throw new IOException("the copy of " + log.source + " is gone");
-      }
       int index = log.source.partition();
-      localStarts.put(
-          index,
-          trash
-              .staging()
-              .stage(
-                  item,
-                  live,
-                  new Staging.Target(
-                      new TopicIdPartition(targetId, index, request.target),
-                      log.start,
-                      log.end,
-                      request.markerEpoch,
-                      Objects.requireNonNullElse(log.committed, List.of()))));
+      var target =
+          new Staging.Target(
+              new TopicIdPartition(targetId, index, request.target),
+              log.start,
+              log.end,
+              request.markerEpoch,
+              Objects.requireNonNullElse(log.committed, List.of()));
+      Job<Boolean> job =
+          () -> {
+            if (!failed.get()) {
+              localStarts.put(index, stage(log, items.get(log.item), sourceId, target));
+            }
+            return true;
+          };
+      logs.add(run(writers, job).whenComplete((_, e) -> failed.compareAndSet(false, e != null)));
     }
-    return localStarts;
+    return CompletableFuture.allOf(logs.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> localStarts);
+  }
+
+  private long stage(StagedLog log, @Nullable TrashItem item, Uuid sourceId, Staging.Target target)
+      throws IOException {
+    OwnedLog live =
+        hosted(new TopicIdPartition(sourceId, log.source)) instanceof Partition partition
+            ? new OwnedLog(partition.hosted(), partition)
+            : null;
+    if (log.item == null ? live == null : item == null) {
+      throw new IOException("the copy of " + log.source + " is gone");
+    }
+    return trash.staging().stage(item, live, target);
   }
 
   /// @return false if the topic exists, and so needs its logs
@@ -375,9 +406,7 @@ final class LocalTrash {
     if (broker.quorum().image().topics().getTopic(topicId) != null) {
       return false;
     }
-    for (TrashItem item : trash.staging().staged(topicId)) {
-      trash.purge(item);
-    }
+    trash.purge(trash.staging().staged(topicId));
     return true;
   }
 
@@ -392,15 +421,14 @@ final class LocalTrash {
     request.changes.forEach(id -> history.purge(topicId(id), false));
     offsets.purge(names.stream().filter(it -> !it.endsWith("-stray")).collect(Collectors.toSet()));
     var synced = CompletableFuture.allOf(history.file.sync(), offsets.file.sync());
-    return run(
-            writer,
+    return write(
             () -> {
-              for (TrashItem item : trash.items(_ -> true)) {
-                if (names.contains(item.name())) {
-                  TrashImport.resolve(trash, item);
-                  trash.purge(item);
-                }
+              List<TrashItem> items =
+                  trash.items(_ -> true).stream().filter(it -> names.contains(it.name())).toList();
+              for (TrashItem item : items) {
+                TrashImport.resolve(trash, item);
               }
+              trash.purge(items);
               // An interrupted restore has left further copies of these items.
               for (Uuid id :
                   Stream.concat(staged.stream(), trash.staging().targetsOf(names)).toList()) {
@@ -421,8 +449,7 @@ final class LocalTrash {
   }
 
   CompletableFuture<Boolean> replaceTopicId(OffsetTrash.NewTopicId request) {
-    return run(
-            writer,
+    return write(
             () -> {
               offsets.replaceTopicId(request);
               return offsets.file.sync();

@@ -66,6 +66,10 @@ final class SceneMutants {
             "InterruptedUndoScenes.aPurgeErasesSavedOffsetsOnABrokerThatReturns",
             in("trash.feature.TrashCalls", "discard").takes("isEmpty", true)),
         of(
+            "a deleted log enters the trash before it is synced",
+            "TrashPowerScenes.partitionsThatShareTheSyncsOfADeletionKeepTheirRecords",
+            in("directories.LogDeletion", "prepare").takes("syncsBeforeAck", false)),
+        of(
             "a full disk evicts the logs of a running restore",
             "InterruptedUndoScenes.aFullDiskSparesTheCopiesOfARunningRestore",
             in("trash.Staging", "isAwaited").returns(false)),

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
@@ -140,6 +141,41 @@ public final class TrashPowerScenes {
       assertThat(c.admin.settings("orders")).isEqualTo(settings);
       assertThat(committed(c)).as("after %d ms", delayMs).isEqualTo(7);
       assertThat(c.admin.shareStart("workers")).as("after %d ms", delayMs).isEqualTo(5);
+    }
+  }
+
+  public static void partitionsThatShareTheSyncsOfADeletionKeepTheirRecords() {
+    crashAtEachStep(3, c -> c.admin.deleteTopic("orders"), _ -> {});
+  }
+
+  public static void partitionsThatAreRestoredTogetherKeepTheirRecords() {
+    crashAtEachStep(19, c -> c.restore("orders", null), c -> c.delete("orders"));
+  }
+
+  /// The records are synced only in the journal. Every other round has no syncs of the whole
+  /// volume. The rounds end when the change is complete before the crash.
+  private static void crashAtEachStep(
+      int stride, Consumer<TrashCluster> change, Consumer<TrashCluster> prepare) {
+    List<TopicPartition> partitions = List.of(ORDERS, new TopicPartition("orders", 1));
+    boolean crashed = true;
+    for (int round = 0; crashed; round++) {
+      assertThat(round).as("rounds").isLessThan(100);
+      var c = new TrashCluster(1, QUICK, Map.of());
+      c.disk().faults().syncsVolumeFrom(round % 2 == 0 ? 3 : Integer.MAX_VALUE);
+      partitions.forEach(it -> c.site.produce(it, "order").maybeThrow());
+      prepare.accept(c);
+
+      c.disk().faults().crashAfter(1 + round * stride, Crash.POWER);
+      var _ = catchThrowable(() -> change.accept(c));
+      c.clusters.world.runFor(100 * LinkedClusters.MS);
+      c.disk().faults().calm();
+      crashed = !c.node(1).isUp();
+      restart(c);
+
+      if (!c.causes().isEmpty()) {
+        c.restore("orders", null);
+      }
+      partitions.forEach(it -> c.expect(it, List.of("0=order")));
     }
   }
 

@@ -262,6 +262,11 @@ public final class NioDisk implements Disk {
   }
 
   @Override
+  public void syncConcurrently(List<Path> paths) throws IOException {
+    ConcurrentSyncs.run(this, paths);
+  }
+
+  @Override
   public @Nullable Volume volumeToSync(Path directory, int files) {
     try {
       return LinuxVolume.of(directory, files);

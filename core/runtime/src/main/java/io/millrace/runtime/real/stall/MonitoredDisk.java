@@ -211,6 +211,11 @@ public final class MonitoredDisk implements Disk {
   }
 
   @Override
+  public void syncConcurrently(List<Path> paths) throws IOException {
+    run(CallKind.SYNC, paths.getFirst(), () -> disk.syncConcurrently(paths));
+  }
+
+  @Override
   public byte[] read(Path path) throws IOException {
     return call(CallKind.ENTRY, path, () -> disk.read(path));
   }
