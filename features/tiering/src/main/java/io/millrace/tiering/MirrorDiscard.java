@@ -50,7 +50,7 @@ record MirrorDiscard(
                 Comparator.comparing((RemoteSegment segment) -> segment.endOffset() > divergence)
                     .thenComparing(RemoteSegment::endOffset, Comparator.reverseOrder()))
             .limit(Catalog.MOST_CHANGES)
-            .map(segment -> Change.of(host, segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED))
+            .map(segment -> Change.discarding(host, segment))
             .toList();
     if (changes.isEmpty()) {
       then.onDone(Done.DONE);

@@ -178,7 +178,7 @@ final class TieredReplica implements RemoteLog {
     }
   }
 
-  /// Invariant 13. Each truncation of a mirror ends its leader epoch, so one check per epoch is
+  /// Invariant 5. Each truncation of a mirror ends its leader epoch, so one check per epoch is
   /// enough, and needs no knowledge of the truncation, which a crash would lose.
   private void maybeAllowCopy() {
     var tier = new PartitionTier(partition);

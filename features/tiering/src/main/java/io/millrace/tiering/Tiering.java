@@ -14,7 +14,7 @@ import io.millrace.tiering.host.TierTraffic;
 import io.millrace.tiering.host.TieringSettings;
 import io.millrace.tiering.lead.LeaderCheck;
 import io.millrace.tiering.lead.Leadership;
-import io.millrace.tiering.lead.Sweeper;
+import io.millrace.tiering.lead.DeletedTopics;
 import io.millrace.tiering.lead.Turns;
 import io.millrace.tiering.read.Chain;
 import io.millrace.tiering.read.RemoteCache;
@@ -60,7 +60,7 @@ public final class Tiering implements RemoteTrash {
   private final RemoteCache cache;
   private final Turns tasks;
   private final Turns compactions;
-  private final Sweeper sweeper;
+  private final DeletedTopics deletedTopics;
 
   /// A monitor, asked under partitions' guards.
   private final Map<Partition, TieredReplica> replicas = new LinkedHashMap<>();
@@ -90,13 +90,12 @@ public final class Tiering implements RemoteTrash {
     this.cache = new RemoteCache(host);
     this.tasks = new Turns(host.control(), () -> host.settings().leadersAtOnce());
     this.compactions = new Turns(host.control(), () -> 1);
-    this.sweeper =
-        new Sweeper(host, catalog, tasks, topicId -> trash.rules().keepsDeleted(topicId));
+    this.deletedTopics = new DeletedTopics(host, catalog, tasks, trash::rules);
   }
 
   public void start() {
-
     host.control().execute(this::onTick);
+    host.control().execute(deletedTopics::listPeriodically);
     if (objectStore() instanceof ObjectSegmentStore store && !store.metadata().isReadOnly()) {
       new OwnerProbe(store.probes(), host.control())
           .serve(host.settings().clusterId(), this::topicIds, this::recheckOwners);
@@ -274,7 +273,7 @@ public final class Tiering implements RemoteTrash {
 
   @Override
   public void onResolved(TopicIdPartition partition, Uuid source) {
-    host.control().execute(() -> sweeper.resolve(partition, source));
+    host.control().execute(() -> deletedTopics.resolve(partition, source));
   }
 
   public TierTraffic traffic() {
@@ -304,7 +303,7 @@ public final class Tiering implements RemoteTrash {
                   partition,
                   leader,
                   reign ->
-                      new Leadership(reign, cache, tasks, compactions, leader, trash.cluster())));
+                      new Leadership(reign, cache, tasks, compactions, leader, trash.rules())));
     }
   }
 
@@ -349,7 +348,7 @@ public final class Tiering implements RemoteTrash {
       replica.look(expire);
       maybeRemove(replica);
     }
-    sweeper.look();
+    deletedTopics.look();
     if (!all.isEmpty() && catalog.image().topics().getTopic(Catalog.TOPIC) == null) {
       createCatalog.run();
     }
@@ -367,7 +366,7 @@ public final class Tiering implements RemoteTrash {
       replicas.remove(partition);
     }
     if (deleted.remove(replica)) {
-      sweeper.forget(partition.id(), Math.max(0, partition.leaderEpoch()));
+      deletedTopics.track(partition.id(), Math.max(0, partition.leaderEpoch()));
     }
   }
 

@@ -67,8 +67,7 @@ public final class LogTrash implements RemovalListener {
 
   /// Any thread.
   public boolean isEnabled() {
-    return trash.rules().retentionMs() > 0
-        && !(policy() instanceof TopicPolicy policy && !policy.enabled());
+    return trash.rules().isEnabled(id.topicId());
   }
 
   /// Brokers and Kafka Streams trim these topics constantly.
@@ -124,6 +123,10 @@ public final class LogTrash implements RemovalListener {
       if (pending.reason == StartReason.TRIM || !isRoutine(pending, log.config())) {
         head.eraseAll();
         trash.host.eraseJournal(hosted.directory());
+        // A replica that catches up may skip later trims too, which are not final.
+        if (log.config().tier().enabled() && !trash.rules().missedErasure(id.topicId())) {
+          trash.rules().onFinalTrim(id, log.logStartOffset());
+        }
       }
     } else if (pending.reason == StartReason.TRIM || policy == null) {
       head.onRemoval(TrashCause.TRIM, pending.before, log.logStartOffset());

@@ -69,7 +69,6 @@ public final class Trash implements DirectoryTrash {
   final TrashRemoval removal = new TrashRemoval(this);
   private long evictionCount;
   private volatile TrashRules rules = TrashRules.NONE;
-  private volatile ClusterTrash cluster = ClusterTrash.NONE;
   private volatile @Nullable RemoteTrash remote;
 
   public Trash(World world, TrashHost host) {
@@ -92,14 +91,6 @@ public final class Trash implements DirectoryTrash {
 
   public TrashRules rules() {
     return rules;
-  }
-
-  public void surveyWith(ClusterTrash allBrokers) {
-    cluster = allBrokers;
-  }
-
-  public ClusterTrash cluster() {
-    return cluster;
   }
 
   public void tierTo(RemoteTrash store) {

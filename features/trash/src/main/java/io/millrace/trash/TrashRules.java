@@ -36,7 +36,25 @@ public interface TrashRules {
     return null;
   }
 
-  /// Whether the remote segments of a topic that does not exist must stay.
+  /// Whether the topic's next removals go to the trash.
+  default boolean isEnabled(Uuid topicId) {
+    return retentionMs() > 0 && !(policy(topicId) instanceof TopicPolicy it && !it.enabled());
+  }
+
+  /// Until when the remote segments of a topic that does not exist must stay.
+  default long remoteExpiryMs(Uuid topicId) {
+    return Long.MIN_VALUE;
+  }
+
+  /// The offset below which a purge, a restore or a final trim has emptied a tiered log's trash.
+  default long erasedBelow(TopicIdPartition partition) {
+    return 0;
+  }
+
+  /// Raises [#erasedBelow] soon.
+  default void onFinalTrim(TopicIdPartition partition, long offset) {}
+
+  /// Whether this broker keeps a topic that does not exist in its trash.
   default boolean keepsDeleted(Uuid topicId) {
     return false;
   }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Lists every class that may call a method which removes records. Any other class needs a reason
-/// in `RecordRemoval` or `RemoteRemoval`.
+/// in `RecordRemoval` or `Garbage`.
 class RemovalArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
@@ -39,7 +39,8 @@ class RemovalArchitectureTest {
           Compactable;    exchange;                       SegmentWriter SegmentRefill
           LogDirectories; delete;                         ReplicaLogs
           FolderRemoval;  removeFolder|removeAtOnce;      LogDirectories FutureLogs TrashDuty
-          SegmentStore;   delete|deletePartition;         RemoteRemoval
+          SegmentStore;   delete|deletePartition;         Collector
+          StoreMetadata;  deleteObjects;                  Collector
           """)
   void onlyTheseClassesRemoveRecords(String owner, String methods, String callers) {
     Stream<String> found =

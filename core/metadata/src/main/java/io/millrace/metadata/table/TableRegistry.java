@@ -43,6 +43,8 @@ public enum TableRegistry {
   CLEAN_ELECTIONS("0.8", BY_OWNER, "trash.feature.CleanElections"),
   /// The next write removes the rows of entries that have expired.
   PURGED_OFFSETS("0.9", BY_OWNER, "trash.feature.OffsetCopies"),
+  /// The next write removes the rows of deleted topics.
+  REMOTE_ERASURES("0.9", BY_OWNER, "trash.feature.RemoteErasures"),
   /// A restore removes its rows when it ends, and those of topics that are gone.
   PENDING_RESTORES("0.9", BY_OWNER, "trash.feature.PendingRestore"),
 

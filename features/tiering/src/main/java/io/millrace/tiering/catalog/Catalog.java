@@ -35,9 +35,6 @@ public final class Catalog {
   /// So many changes fit into a batch that every broker takes.
   public static final int MOST_CHANGES = 1_000;
 
-  /// An older [Leftover] has had its second deletion. Else each start would repeat them all.
-  private static final long LEFTOVER_MS = 3_600_000;
-
   private final TierHost host;
   private final CatalogWire wire;
   private final CatalogReader reader;
@@ -80,10 +77,7 @@ public final class Catalog {
     for (Shard shard : reader.shards()) {
       shard.endWaits(host.nanos());
       shard.partitions().forEach(segments -> segments.onImage(image));
-      shard
-          .partitions()
-          .removeIf(segments -> segments.handOn(shard.leftovers, image, host.nanos()));
-      shard.leftovers.removeIf(leftover -> host.expiryMs() - leftover.writtenMs() > LEFTOVER_MS);
+      shard.partitions().removeIf(it -> it.all().isEmpty() && it.isDeletedIn(image));
     }
   }
 
@@ -126,16 +120,8 @@ public final class Catalog {
     return ledHere().flatMap(shard -> shard.partitions().stream()).toList();
   }
 
-  /// Takes the leftovers that are known for so long out of the shards that this broker leads.
-  public List<Leftover> takeLeftovers(long ageMs) {
-    long seenBy = host.nanos() - TimeUnit.MILLISECONDS.toNanos(Math.min(ageMs, LEFTOVER_MS / 2));
-    List<Leftover> due = new ArrayList<>();
-    for (Shard shard : ledHere().toList()) {
-      while (!shard.leftovers.isEmpty() && shard.leftovers.element().seenNanos() <= seenBy) {
-        due.add(shard.leftovers.remove());
-      }
-    }
-    return due;
+  public boolean isKeptHere(TopicIdPartition partition) {
+    return shardOf(partition) instanceof Shard shard && reader.leaderOf(shard) == host.brokerId();
   }
 
   /// For each shard that this broker leads, the offset below which all records are of no use.

@@ -313,17 +313,26 @@ public final class CatalogRecovery {
   }
 
   private Change discard(RemoteLogSegmentMetadata segment) {
-    return Change.of(
-        host,
-        RemoteSegment.of(partition, segment, 0),
-        RemoteLogSegmentState.DELETE_SEGMENT_STARTED);
+    return Change.discarding(host, RemoteSegment.of(partition, segment, 0));
   }
 
   /// Trimmed segments return even if the trash no longer needs them, so that they are deleted.
   private void finish(RecoveryPlan plan) {
     store.complete(
         stored.trimmed(pending, plan),
-        step((trimmed, now) -> write(announce(trimmed), now, this::findUndonePending)));
+        step((trimmed, now) -> write(announce(trimmed), now, this::markDiverged)));
+  }
+
+  /// The listed segments that stay out of the catalog would otherwise be collected as orphans.
+  private void markDiverged(RecoveryPlan plan) {
+    boolean later = stored.manifest().filter(it -> it.leaderEpoch() > leaderEpoch).isPresent();
+    if ((isUnverified() || (later && leaderEpoch >= 0))
+        && !store.isReadOnly()
+        && stored.listed().stream().anyMatch(plan::isLost)) {
+      store.markDiverged(partition, step((_, now) -> findUndonePending(now)));
+    } else {
+      findUndonePending(plan);
+    }
   }
 
   /// A later recovery could restore an undone upload for offsets that have left the disk.

@@ -13,7 +13,21 @@ import org.jspecify.annotations.Nullable;
 /// One record of `__remote_log_metadata`.
 ///
 /// @param compacted where it makes a compacted segment live
-public record Change(RemoteLogMetadata record, @Nullable Compacted compacted) {
+/// @param retired see [RemoteSegment#retired]
+public record Change(RemoteLogMetadata record, @Nullable Compacted compacted, boolean retired) {
+
+  public Change(RemoteLogMetadata record, @Nullable Compacted compacted) {
+    this(record, compacted, false);
+  }
+
+  public static Change discarding(TierHost host, RemoteSegment segment) {
+    return of(host, segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED);
+  }
+
+  /// The segment stays live, and so is unchanged for readers that do not know the header.
+  public static Change retiring(TierHost host, RemoteSegment segment, boolean retired) {
+    return new Change(of(host, segment, segment.state()).record, segment.compacted(), retired);
+  }
 
   /// The two records that make a stored segment live. Repeating them has no effect.
   public static List<Change> announcing(RemoteLogSegmentMetadata segment) {
@@ -45,7 +59,7 @@ public record Change(RemoteLogMetadata record, @Nullable Compacted compacted) {
   static List<Change> replacing(TierHost host, RemoteSegment old, RemoteLogSegmentMetadata next) {
     List<Change> announced = announcing(next);
     return List.of(
-        of(host, old, RemoteLogSegmentState.DELETE_SEGMENT_STARTED),
+        discarding(host, old),
         of(host, old, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED),
         announced.getFirst(),
         new Change(announced.getLast().record, old.compacted()));
@@ -61,7 +75,7 @@ public record Change(RemoteLogMetadata record, @Nullable Compacted compacted) {
         .map(it ->
             it.isLive()
                 ? replacing(host, it, RemoteSegment.unverified(logEndOffset, it.metadata()))
-                : List.of(of(host, it, RemoteLogSegmentState.DELETE_SEGMENT_STARTED)))
+                : List.of(discarding(host, it)))
         .flatMap(List::stream)
         .toList();
   }

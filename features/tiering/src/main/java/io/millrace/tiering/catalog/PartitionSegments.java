@@ -1,5 +1,6 @@
 package io.millrace.tiering.catalog;
 
+import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.identity.MetadataRestores;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,11 +27,7 @@ public final class PartitionSegments {
   private int leaderEpoch = -1;
   private int imageEpoch;
   private long createdBy = Long.MAX_VALUE;
-  private long writtenMs;
   private boolean seenInImage;
-
-  /// Discarded before they were live, and not handed on yet.
-  private final List<RemoteSegment> abandoned = new ArrayList<>();
 
   PartitionSegments(TopicIdPartition partition) {
     this.partition = partition;
@@ -73,13 +70,20 @@ public final class PartitionSegments {
   /// a restore writes segments before it creates their topic.
   ///
   /// Restored metadata lacks topics that were never deleted. From then on, this broker must have
-  /// seen the topic, or its segments must be discarded already.
+  /// seen the topic, or its deletion must be recorded after its last upload.
   public boolean isDeletedIn(MetadataImage image) {
     return image.offset() >= createdBy
         && image.topics().getTopic(partition.topicId()) == null
         && (seenInImage
             || MetadataRestores.count(image) == 0
-            || all().stream().allMatch(RemoteSegment::isDiscarded));
+            || precede(TopicDeletion.TABLE.get(image, partition.topicId())));
+  }
+
+  private boolean precede(@Nullable TopicDeletion deletion) {
+    return all().stream()
+        .allMatch(it ->
+            it.isDiscarded()
+                || (deletion != null && (!it.isLive() || it.changedMs() <= deletion.timeMs())));
   }
 
   /// Notes that the topic exists, for segments whose records do not tell since when.
@@ -92,21 +96,6 @@ public final class PartitionSegments {
     if (image.offset() < createdBy && image.topics().getTopic(partition.topicId()) != null) {
       createdBy = image.offset();
     }
-  }
-
-  /// Hands on what is to be deleted once more.
-  ///
-  /// @return whether the topic is deleted, and no segment is left
-  boolean handOn(Collection<Leftover> leftovers, MetadataImage image, long nanos) {
-    abandoned.forEach(segment ->
-        leftovers.add(
-            new Leftover(partition, lastKnownEpoch(), segment, segment.changedMs(), nanos)));
-    abandoned.clear();
-    boolean over = segments.isEmpty() && isDeletedIn(image);
-    if (over) {
-      leftovers.add(new Leftover(partition, lastKnownEpoch(), null, writtenMs, nanos));
-    }
-    return over;
   }
 
   /// @param batchOffset where the record's batch begins
@@ -122,9 +111,8 @@ public final class PartitionSegments {
       return;
     }
     createdBy = writer.imageOffset();
-    writtenMs = change.record().eventTimestampMs();
     if (change.record() instanceof RemoteLogSegmentMetadataUpdate update) {
-      update(update, change.compacted());
+      update(update, change);
     } else if (change.record() instanceof RemoteLogSegmentMetadata begun
         && begun.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED
         && segments.get(begun.remoteLogSegmentId().id()) == null) {
@@ -132,20 +120,16 @@ public final class PartitionSegments {
     }
   }
 
-  private void update(RemoteLogSegmentMetadataUpdate update, @Nullable Compacted compacted) {
+  private void update(RemoteLogSegmentMetadataUpdate update, Change change) {
     RemoteSegment segment = segments.get(update.remoteLogSegmentId().id());
     if (segment == null
         || !RemoteLogSegmentState.isValidTransition(segment.state(), update.state())) {
       return;
     }
-    if (segment.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED
-        && update.state() == RemoteLogSegmentState.DELETE_SEGMENT_STARTED) {
-      abandoned.add(segment.with(update, null));
-    }
     if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
       segments.drop(segment);
     } else {
-      segments.put(segment.with(update, compacted));
+      segments.put(segment.with(update, change));
     }
   }
 }

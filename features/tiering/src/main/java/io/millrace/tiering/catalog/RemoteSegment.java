@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// @param epochs leader epochs and their first offsets in turn; empty where one epoch has all
 ///   offsets. [Unverified][#unverifiedFrom] epochs come first
 /// @param custom what the store wants to be told with each call
-/// @param changedMs when it came into its state
+/// @param retired whether it is live only because the trash may need it
+/// @param changedMs when it came into its state, or was retired
 /// @param recordOffset of its first record in `__remote_log_metadata`
 public record RemoteSegment(
     TopicIdPartition partition,
@@ -41,6 +42,7 @@ public record RemoteSegment(
     @Nullable CustomMetadata custom,
     @Nullable Compacted compacted,
     RemoteLogSegmentState state,
+    boolean retired,
     int brokerId,
     long changedMs,
     long recordOffset) {
@@ -76,12 +78,13 @@ public record RemoteSegment(
         record.customMetadata().orElse(null),
         null,
         record.state(),
+        false,
         record.brokerId(),
         record.eventTimestampMs(),
         recordOffset);
   }
 
-  RemoteSegment with(RemoteLogSegmentMetadataUpdate update, @Nullable Compacted now) {
+  RemoteSegment with(RemoteLogSegmentMetadataUpdate update, Change change) {
     return new RemoteSegment(
         partition,
         idHigh,
@@ -94,8 +97,9 @@ public record RemoteSegment(
         epochs,
         hasAborted,
         update.customMetadata().orElse(custom),
-        now,
+        change.compacted(),
         update.state(),
+        change.retired(),
         update.brokerId(),
         update.eventTimestampMs(),
         recordOffset);

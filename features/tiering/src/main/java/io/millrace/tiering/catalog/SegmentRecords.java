@@ -21,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | `millrace.writer` | each record of a broker | [Writer]: offset read (8), leader epoch (4), metadata offset (8) |
 /// | `millrace.compacted` | the update that makes a compacted segment live | [Compacted]: offset (8), time (8) |
+/// | `millrace.retired` | an update that leaves a live segment [retired][RemoteSegment#retired] | empty |
 ///
 /// A record without the first header always counts: Kafka or a restore wrote it.
 final class SegmentRecords {
 
   private static final String WRITER = "millrace.writer";
   private static final String COMPACTED = "millrace.compacted";
+  private static final String RETIRED = "millrace.retired";
 
   private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
 
@@ -61,6 +63,9 @@ final class SegmentRecords {
           new RecordHeader(
               COMPACTED, ByteBuffer.allocate(16).putLong(belowOffset).putLong(dueMs).array()));
     }
+    if (change.retired()) {
+      headers.add(new RecordHeader(RETIRED, new byte[0]));
+    }
     // The value has the time. A leader whose clock differs refuses no record without one.
     return new SimpleRecord(
         RecordBatch.NO_TIMESTAMP,
@@ -74,7 +79,8 @@ final class SegmentRecords {
     ByteBuffer compacted = header(record, COMPACTED);
     return new Change(
         serde.deserialize(Utils.toArray(record.value())),
-        compacted == null ? null : new Compacted(compacted.getLong(), compacted.getLong()));
+        compacted == null ? null : new Compacted(compacted.getLong(), compacted.getLong()),
+        header(record, RETIRED) != null);
   }
 
   static Writer writerOf(Record record) {

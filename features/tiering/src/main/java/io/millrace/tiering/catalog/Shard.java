@@ -32,9 +32,6 @@ final class Shard {
   /// See [Catalog#generation].
   int generation;
 
-  /// Oldest first. Every broker keeps them, since it may come to lead the shard.
-  final ArrayDeque<Leftover> leftovers = new ArrayDeque<>();
-
   private final SegmentRecords format = new SegmentRecords();
   private final Map<TopicIdPartition, PartitionSegments> partitions = new LinkedHashMap<>();
   private final List<Wait> waits = new ArrayList<>();

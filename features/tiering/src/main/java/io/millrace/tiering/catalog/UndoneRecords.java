@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /// Selects the remote records that may be the only values of their keys, and saves them (invariant
-/// 12). Compaction removes a value because a later one exists. If the log then loses the later one,
+/// 4). Compaction removes a value because a later one exists. If the log then loses the later one,
 /// the key has no value at all.
 record UndoneRecords(StoreMetadata store, PartitionSegments catalog, LocalLog log) {
 

@@ -37,6 +37,11 @@ public record TieringSettings(
   /// A look costs microseconds, so Kafka's default of 30 s would only delay copies.
   private static final long USUAL_LOOK_MS = 2_000;
 
+  /// How long an abandoned upload may still be under way: 10 minutes by default.
+  public long uploadGraceMs() {
+    return 20 * Math.clamp(longestBackoffMs, 250, 90_000L);
+  }
+
   public static TieringSettings of(
       String clusterId,
       Map<String, String> topicDefaults,

@@ -110,7 +110,7 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
   }
 
   /// A restore aborts transactions whose markers are not in the store, so their records must not
-  /// replace older values yet (invariant 6). The last segment's producer snapshot lists them.
+  /// replace older values yet (L10). The last segment's producer snapshot lists them.
   private void begin() {
     TierView view = reign.view();
     CompactionPlan plan = view == null ? null : plan(view);
@@ -145,7 +145,7 @@ final class Compactions implements Duty, RemoteCompaction.Owner {
     }
     Invariant.check(
         plan.endOffset() <= stable,
-        "I6: %s is compacted beyond offset %d",
+        "L10: %s is compacted beyond offset %d",
         reign.partition(),
         stable);
     Completion<Done> then = reign.host().control().then(_ -> end(), this::onFailed);

@@ -51,11 +51,11 @@ final class Coverage {
     return range != null && range.getValue() >= to;
   }
 
-  /// Asserts invariant 2 of [io.millrace.tiering].
+  /// Asserts L1.
   void check(long logStartOffset) {
     Invariant.check(
         isCompleteFrom(logStartOffset),
-        "I2: discarding %s loses offsets of a log that starts at %d",
+        "L1: discarding %s loses offsets of a log that starts at %d",
         discarded,
         logStartOffset);
   }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
-/// `retention.ms` and `retention.bytes` of a tiered log. They raise its start; [Disposal] and local
+/// `retention.ms` and `retention.bytes` of a tiered log. They raise its start; the [Collector] and local
 /// retention remove what lies below. An offset that is both remote and local counts once.
 public final class Expiry {
 
@@ -60,7 +60,7 @@ public final class Expiry {
           (config.retentionBytes() >= 0 && left >= config.retentionBytes())
               || (config.retentionMs() >= 0
                   && link.segment().timestampMs() < nowMs - config.retentionMs()),
-          "I7: the %s expires within its retention",
+          "L8: the %s expires within its retention",
           link.segment());
     }
   }

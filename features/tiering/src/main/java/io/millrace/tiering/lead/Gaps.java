@@ -64,7 +64,7 @@ final class Gaps implements Duty {
     return reconciled == reign.catalog().generation(reign.partition().id());
   }
 
-  /// Whether the manifest must be replaced before an upload (invariant 11). Once local records are
+  /// Whether the manifest must be replaced before an upload (L11). Once local records are
   /// deleted, a later recovery has nothing to compare it with.
   boolean isManifestDivergent() {
     return divergentEpoch >= 0 || !undonePending.isEmpty();
@@ -273,7 +273,7 @@ final class Gaps implements Duty {
   private void raiseStart(TierView view, long offset) {
     Invariant.check(
         isReconciled() && offset <= firstOffset(view),
-        "I4: only offsets that the store lacks are given up");
+        "I2: only offsets that the store lacks are given up");
     LOG.warn(
         "{} begins at offset {}: remote storage has no segment from offset {} on",
         view.partition().topicPartition(),

@@ -10,7 +10,7 @@ import io.millrace.tiering.read.TierView;
 import io.millrace.tiering.store.EmptyStoreException;
 import io.millrace.tiering.store.NotOwnerException;
 import io.millrace.tiering.store.StoreMetadata;
-import io.millrace.trash.ClusterTrash;
+import io.millrace.trash.TrashRules;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -60,28 +60,27 @@ public final class Leadership {
       Turns turns,
       Turns compacting,
       LeaderCheck leader,
-      ClusterTrash trash) {
+      TrashRules trash) {
     this.reign = reign;
     this.turns = turns;
 
     this.gaps = new Gaps(reign, TrashDownload.saver(reign, leader));
     this.compactions = new Compactions(reign, cache, compacting, this::look);
-    var trashed = new TrashedSegments(reign, trash);
-    this.manifests = new Manifests(reign, gaps, leader, trashed);
+    this.manifests = new Manifests(reign, gaps, leader);
     this.audit = new StoreAudit(reign, gaps, manifests);
     this.store = reign.host().store().metadata();
     slots.add(new Slot("find its remote segments", gaps));
     if (!store.isReadOnly()) {
       Copies copies = new Copies(reign);
-      Disposal disposal = new Disposal(reign, manifests, copies, trashed);
+      var garbage = new LiveCollection(reign, manifests, copies, trash);
       slots.add(new Slot("write its manifest", manifests));
-      slots.add(new Slot("discard remote segments", disposal::decideDiscard));
       slots.add(
           new Slot(
               "copy a segment to remote storage",
               view -> gaps.isManifestDivergent() ? null : copies.decide(view)));
       slots.add(new Slot("store a compacted segment", compactions));
-      slots.add(new Slot("delete remote segments", disposal::decideDeletion));
+      slots.add(new Slot("delete remote segments", garbage::decideSegments));
+      slots.add(new Slot("delete orphaned objects", garbage::decideOrphans));
     }
     slots.add(new Slot("list its remote segments", audit));
   }

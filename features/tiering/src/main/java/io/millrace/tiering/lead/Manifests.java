@@ -34,7 +34,6 @@ final class Manifests implements Duty {
   private final Reign reign;
   private final Gaps gaps;
   private final LeaderCheck leader;
-  private final TrashedSegments trashed;
   private long writtenNanos;
 
   /// The segments that were already discarded when the stored manifest was decided.
@@ -52,11 +51,10 @@ final class Manifests implements Duty {
       List<Chain.Link> links,
       List<RemoteSegment> trimmed) {}
 
-  Manifests(Reign reign, Gaps gaps, LeaderCheck leader, TrashedSegments trashed) {
+  Manifests(Reign reign, Gaps gaps, LeaderCheck leader) {
     this.reign = reign;
     this.gaps = gaps;
     this.leader = leader;
-    this.trashed = trashed;
   }
 
   /// Has the manifest written again.
@@ -99,7 +97,7 @@ final class Manifests implements Duty {
             reign.host().settings().topicDefaults(),
             view.log().logStartOffset(),
             view.chain().links(),
-            trashed.all(view));
+            retired(view));
     if (gaps.isManifestDivergent()) {
       return then -> replace(view, now, then);
     }
@@ -107,6 +105,14 @@ final class Manifests implements Duty {
         written != null
             && reign.host().nanos() - writtenNanos < written.links.size() * PAUSE_NANOS_A_SEGMENT;
     return early || now.equals(written) ? null : then -> write(view, now, then);
+  }
+
+  /// The live segments below the log start, which the trash may need.
+  private static List<RemoteSegment> retired(TierView view) {
+    long start = view.log().logStartOffset();
+    return view.segments().all().size() == view.chain().links().size()
+        ? List.of()
+        : view.segments().all().stream().filter(it -> it.isLive() && it.endOffset() <= start).toList();
   }
 
   /// After a restore of all disks, the manifests of undone leader epochs would hide this leader's,
@@ -142,7 +148,7 @@ final class Manifests implements Duty {
   }
 
   /// Any thread.
-  private void confirmLeader(Completion<Done> then) {
+  void confirmLeader(Completion<Done> then) {
     Completion<Done> confirmed =
         reign.then(
             done -> {
@@ -178,7 +184,7 @@ final class Manifests implements Duty {
   private void write(TierView view, Content content, Completion<Done> then) {
     Invariant.check(
         gaps.isReconciled() && view.isWhole(),
-        "I8: a manifest is written only from a complete catalog");
+        "L9: a manifest is written only from a complete catalog");
     TopicIdPartition id = view.partition().id();
     discarded =
         view.segments().all().stream()

@@ -32,6 +32,10 @@ public record Reign(
     catalog.write(partition.id(), leaderEpoch, changes, then);
   }
 
+  Collector collector() {
+    return new Collector(host, catalog, partition.id(), leaderEpoch);
+  }
+
   /// Goes on with `next` on the control lane; a failure goes to `end`.
   <T> Completion<T> then(Consumer<T> next, Completion<?> end) {
     return host.control().then(next, end::onFailed);

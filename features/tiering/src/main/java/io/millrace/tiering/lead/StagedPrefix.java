@@ -91,10 +91,10 @@ final class StagedPrefix {
               Upload.finished(reign.host(), stored, stored.customMetadata().orElse(null)), null));
       while (!earlier.isEmpty() && earlier.element().endOffset() <= stored.endOffset() + 1) {
         RemoteSegment old = earlier.remove();
-        // A copy strictly inside the new segment is never read again, so Disposal can discard it.
+        // A copy strictly inside the new segment is never read again, so it is collected later.
         if (old.startOffset() <= stored.startOffset() || old.endOffset() > stored.endOffset()) {
           replaced.add(old);
-          changes.add(Change.of(reign.host(), old, RemoteLogSegmentState.DELETE_SEGMENT_STARTED));
+          changes.add(Change.discarding(reign.host(), old));
         }
       }
     }

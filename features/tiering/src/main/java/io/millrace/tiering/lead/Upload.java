@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 ///  the catalog names it --> the store has it --> one batch makes it live, and discards what it replaces
 /// ```
 ///
-/// What a failure or a crash leaves is named in the catalog, and [Disposal] removes it.
+/// What a failure or a crash leaves is named in the catalog, and the [Collector] removes it.
 ///
 /// @param replaced live segments that it was compacted from
 record Upload(
@@ -85,7 +85,7 @@ record Upload(
         host.control()
             .then(
                 custom -> commit(begun, custom.orElse(null), onStored),
-                failure -> withdraw(begun, failure));
+                failure -> abort(begun, failure));
     host.store()
         .upload(
             begun,
@@ -115,18 +115,17 @@ record Upload(
     TierHost host = reign.host();
     RemoteLogSegmentMetadata stored = begun.createWithUpdates(finished(host, begun, custom));
     if (custom != null && custom.value().length > host.settings().customMetadataBytes()) {
-      withdraw(
+      abort(
           stored,
           new IOException(
               "the store's metadata has "
                   + custom.value().length
                   + " bytes: raise remote.log.metadata.custom.metadata.max.bytes"));
     } else if (!mayGoOn(begun)) {
-      withdraw(stored, overtaken());
+      abort(stored, overtaken());
     } else if (compacted == null) {
-      // Replicas may delete their files before a manifest lists the copy. From here on only
-      // Disposal
-      // deletes it, since a catalog recovery may adopt it.
+      // Replicas may delete their files before a manifest lists the copy. From here on it is not
+      // aborted, since a catalog recovery may adopt it.
       host.store().metadata().writePending(stored, reign.then(_ -> onStored.accept(stored), then));
     } else {
       onStored.accept(stored);
@@ -143,7 +142,7 @@ record Upload(
     changes.add(
         new Change(finished(host, stored, stored.customMetadata().orElse(null)), compacted));
     replaced.forEach(
-        old -> changes.add(Change.of(host, old, RemoteLogSegmentState.DELETE_SEGMENT_STARTED)));
+        old -> changes.add(Change.discarding(host, old)));
     reign.write(changes, reign.then(_ -> onReplayed(stored), then));
   }
 
@@ -168,7 +167,7 @@ record Upload(
         && losesNoOffsets(begun, segments);
   }
 
-  /// Invariant 2. A source may serve more offsets now than when the pass began, if a segment that
+  /// L1. A source may serve more offsets now than when the pass began, if a segment that
   /// overlapped it was discarded meanwhile.
   private boolean losesNoOffsets(RemoteLogSegmentMetadata begun, PartitionSegments segments) {
     return replaced.isEmpty()
@@ -177,10 +176,8 @@ record Upload(
   }
 
   /// For a segment that can never be live. The next leader may have deleted it before it arrived.
-  private void withdraw(RemoteLogSegmentMetadata segment, IOException why) {
-    RemoteRemoval.withdrawn(
-        reign.host(),
-        reign.catalog(),
+  private void abort(RemoteLogSegmentMetadata segment, IOException why) {
+    reign.collector().abort(
         segment,
         reign.host().control().then(_ -> then.onFailed(why), _ -> then.onFailed(why)));
   }

@@ -13,7 +13,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 /// @param settings the topic's own
 /// @param defaults the leader's defaults for topic settings; empty in a manifest of version 1
 /// @param segments those that readers are served from, in ascending order. They may overlap
-/// @param trimmed those below the log start that the trash keeps
+/// @param trimmed the live ones below the log start, which the trash may need
 /// @param compactedBelow how far compaction has read the segments; -1 if that is not recorded
 public record PartitionManifest(
     TopicIdPartition partition,

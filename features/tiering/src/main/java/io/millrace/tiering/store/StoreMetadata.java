@@ -27,6 +27,38 @@ public interface StoreMetadata {
     public static final LatestManifest NONE = new LatestManifest(Optional.empty(), -1);
   }
 
+  /// An object of a segment, or its pending record.
+  ///
+  /// @param startOffset [Long#MAX_VALUE] for a pending record
+  record StoredObject(String key, Uuid segmentId, long startOffset) {}
+
+  /// @param diverged whether some objects may hold records that the log has lost
+  record Listing(List<StoredObject> objects, boolean diverged) {}
+
+  default boolean canList() {
+    return false;
+  }
+
+  default void list(TopicIdPartition partition, Completion<Listing> then) {
+    then.onDone(new Listing(List.of(), false));
+  }
+
+  /// The partitions of these topics that have any object.
+  ///
+  /// @param topics their names, by id
+  default void partitionsOf(Map<Uuid, String> topics, Completion<List<TopicIdPartition>> then) {
+    then.onDone(List.of());
+  }
+
+  default void deleteObjects(List<StoredObject> objects, Completion<Done> then) {
+    then.onDone(Done.DONE);
+  }
+
+  /// Sets [Listing#diverged], until the topic is deleted.
+  default void markDiverged(TopicIdPartition partition, Completion<Done> then) {
+    then.onDone(Done.DONE);
+  }
+
   /// Whether this cluster is configured to leave the store unchanged.
   default boolean isReadOnly() {
     return false;

@@ -163,7 +163,7 @@ final class FolderTier implements AutoCloseable {
             null,
             compacted,
             RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
-            1,
+ false,           1,
             0,
             0);
     StoreBench.<Optional<CustomMetadata>>await(

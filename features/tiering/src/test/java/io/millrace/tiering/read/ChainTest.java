@@ -29,7 +29,7 @@ class ChainTest {
         null,
         null,
         RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
-        1,
+ false,       1,
         0,
         0);
   }

@@ -69,11 +69,6 @@ final class MissedErasures {
     return own.get(latest.get(), topicId) instanceof Erasure erasure ? erasure.purgeMs : -1;
   }
 
-  /// Whether that broker is going to erase its head items of the topic.
-  boolean awaitsPurge(int broker, Uuid topicId) {
-    return table(broker).get(latest.get(), topicId) instanceof Erasure it && it.purgeMs >= 0;
-  }
-
   /// The rows that tell these brokers of an erasure. An earlier purge stays in effect.
   List<Put> record(Collection<Integer> brokers, Uuid topicId, Erasure erasure) {
     MetadataImage image = latest.get();

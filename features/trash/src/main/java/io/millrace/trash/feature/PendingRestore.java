@@ -1,5 +1,6 @@
 package io.millrace.trash.feature;
 
+import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.admin.trash.TrashOperations.RestorePlan;
 import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.metadata.table.ChunkedTable;
@@ -18,7 +19,7 @@ import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /// What a restore has decided about the steps after the creation of its topic. It is in the
-/// metadata from before the creation until the last step, so that any broker can continue (T12).
+/// metadata from before the remote segments are copied until the last step, so that any broker can continue (T12).
 ///
 /// @param firstCopyMs with `lastCopyMs`, when the entry's copies were created. They identify it
 ///   after a broker has discarded the copy that its id is derived from
@@ -90,6 +91,15 @@ record PendingRestore(
             || (!found.copies().isEmpty() && pending.hasPlanned(found))
         ? pending
         : null;
+  }
+
+  /// The new topic ids of this entry's restores that have not created their topic.
+  static Stream<Uuid> interrupted(MetadataImage image, Survey.Found found) {
+    return TABLE.keys(image).stream()
+        .filter(id -> image.topics().getTopic(id) == null && exists(image, id))
+        .filter(id -> !id.toString().equals(found.topicId()))
+        .filter(id -> !TopicDeletion.TABLE.contains(image, id))
+        .filter(id -> TABLE.get(image, id).hasPlanned(found));
   }
 
   /// Whether all copies of the entry existed when the restore was decided.

@@ -1,5 +1,7 @@
 package io.millrace.trash.feature;
 
+import io.millrace.metadata.table.Put;
+import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.admin.trash.TrashOperations.RestorePlan;
 import io.millrace.admin.trash.UndoReference.Part;
 import io.millrace.spi.BrokerContext;
@@ -196,6 +198,17 @@ record RestoreCompletion(
                 items.apply(id),
                 unused ? List.of(source.topicId()) : List.of(),
                 List.of(),
-                List.of()));
+                List.of())).thenCompose(_ -> rows.write(unused ? releaseSource(items) : List.of()));
+  }
+
+  /// The new topic has copies of the remote segments. A copy that stays still needs the originals.
+  private List<Put> releaseSource(IntFunction<List<String>> items) {
+    MetadataImage image = broker.quorum().image();
+    Uuid id = Uuid.fromString(source.topicId());
+    return source.topic().isTiered()
+            && source.copies().stream().allMatch(it -> items.apply(it.broker()).contains(it.item()))
+            && TopicDeletion.TABLE.get(image, id) instanceof TopicDeletion row
+        ? List.of(TopicDeletion.TABLE.put(image, id, row.with(TopicDeletion.Copies.PURGED)))
+        : List.of();
   }
 }

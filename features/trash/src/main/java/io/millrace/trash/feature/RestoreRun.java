@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /// Executes one [TopicRestore]. Each state names the step that runs next.
 ///
 /// ```
-///  VALIDATE --> STAGE --> CopyRemote --> RECORD --> VERIFY --> WRITE_OFFSETS --> CREATE
+///  VALIDATE --> STAGE --> CopyRemote --> VERIFY --> WRITE_OFFSETS --> CREATE
 ///  CREATE --> COMPLETE, see RestoreCompletion --> Restored
 ///
 ///  STAGE to WRITE_OFFSETS --a failure-------------------> Abandon --delete staged logs--> Failed
@@ -54,13 +54,14 @@ final class RestoreRun {
   private enum Step implements State {
     VALIDATE,
     STAGE,
-    RECORD,
     VERIFY,
     WRITE_OFFSETS,
     CREATE,
     COMPLETE
   }
 
+  /// Records the [PendingRestore] first, by which a purge finds the copies.
+  ///
   /// @param localStarts see [StagedLogs.Complete]
   private record CopyRemote(Map<Integer, Long> localStarts) implements State {}
 
@@ -164,8 +165,7 @@ final class RestoreRun {
       case Step.VALIDATE -> then(createTopic(true), Step.STAGE);
       case Step.STAGE -> staged.holdDuring(staged.stage()).thenApply(RestoreRun::afterStaging);
       case CopyRemote(var localStarts) ->
-          then(staged.holdDuring(copyRemote(localStarts)), Step.RECORD);
-      case Step.RECORD -> then(record(), Step.VERIFY);
+          then(staged.holdDuring(record().thenCompose(_ -> copyRemote(localStarts))), Step.VERIFY);
       case Step.VERIFY ->
           then(staged.requirePresent().thenCompose(_ -> createTopic(true)), Step.WRITE_OFFSETS);
       case Step.WRITE_OFFSETS ->
@@ -193,7 +193,7 @@ final class RestoreRun {
   private State afterFailure(State state, Throwable cause) {
     var failed = new Failed(Set.of(), cause);
     return switch (state) {
-      case Step.STAGE, Step.RECORD, Step.VERIFY, Step.WRITE_OFFSETS -> new Abandon(failed);
+      case Step.STAGE, Step.VERIFY, Step.WRITE_OFFSETS -> new Abandon(failed);
       case CopyRemote _ -> new Abandon(failed);
       case Step.CREATE -> isNameTaken(cause) ? new Abandon(failed) : failed;
       case Step.VALIDATE, Step.COMPLETE -> failed;
@@ -218,6 +218,9 @@ final class RestoreRun {
   }
 
   private CompletableFuture<Void> discardStaged() {
+    if (!restore.keepsId() && LogConfig.of(plan.settings()).tier().enabled()) {
+      var _ = rows.write(List.of(RemoteErasures.ofCopies(topicId, restore.target(), broker)));
+    }
     return calls.discard(
         survey,
         _ -> new LocalTrash.Discard(List.of(), List.of(), List.of(), List.of(topicId.toString())));

@@ -36,6 +36,7 @@ final class TopicHistory implements TrashRules {
   private final Map<Uuid, TopicState> topics = new TreeMap<>();
   final StateFile<TopicState> file;
   final MissedErasures missed;
+  final RemoteErasures remote = new RemoteErasures();
   private final MovedReplicas moved;
   private volatile MetadataImage image = MetadataImage.EMPTY;
 
@@ -287,6 +288,28 @@ final class TopicHistory implements TrashRules {
         && (state.isDeleted()
             ? state.enabled() && deletion != Deletion.PURGED && deletion != Deletion.ERASED
             : isKept(state));
+  }
+
+  /// This broker's own state can only delay the expiry that the deletion's row implies.
+  @Override
+  public long remoteExpiryMs(Uuid topicId) {
+    if (keepsDeleted(topicId)) {
+      return Long.MAX_VALUE;
+    }
+    return TopicDeletion.TABLE.get(latest(), topicId) instanceof TopicDeletion row
+            && !effectOf(row).isFinal()
+        ? row.timeMs() + retentionMs
+        : Long.MIN_VALUE;
+  }
+
+  @Override
+  public long erasedBelow(TopicIdPartition partition) {
+    return RemoteErasures.erasedBelow(latest(), partition);
+  }
+
+  @Override
+  public void onFinalTrim(TopicIdPartition partition, long offset) {
+    remote.onFinalTrim(partition, offset);
   }
 
   @Override

@@ -55,13 +55,15 @@ final class TrashCalls {
   private final MetadataRows rows;
   private final OffsetWriter writer;
   private final BrokerFanOut brokers;
+  private final TopicHistory history;
   private final long retentionMs;
 
-  TrashCalls(BrokerContext broker, LocalTrash local, MetadataRows rows, long retentionMs) {
+  TrashCalls(BrokerContext broker, LocalTrash local, MetadataRows rows, TopicHistory history) {
     this.broker = broker;
     this.rows = rows;
     this.local = local;
-    this.retentionMs = retentionMs;
+    this.history = history;
+    this.retentionMs = history.retentionMs();
     this.writer = new OffsetWriter(broker);
     this.brokers =
         new BrokerFanOut(
@@ -127,7 +129,7 @@ final class TrashCalls {
   }
 
   /// Asks the brokers that took part in the survey. The metadata tells the others which saved
-  /// offsets have gone, so that their copies do not return.
+  /// offsets have gone, so that their copies do not return, and tells tiered storage too.
   CompletableFuture<Void> discard(Survey survey, IntFunction<LocalTrash.Discard> request) {
     Set<String> items = new HashSet<>(request.apply(broker.nodeId()).items());
     List<String> saved = survey.saved().map(SavedOffsets::id).filter(items::contains).toList();
@@ -136,7 +138,7 @@ final class TrashCalls {
             ? CompletableFuture.completedFuture(null)
             : OffsetCopies.recordPurge(
                 rows, broker.quorum().image(), saved, broker.world().clock(), retentionMs);
-    return recorded.thenCompose(_ ->
+    return recorded.thenCompose(_ -> rows.write(RemoteErasures.of(survey, request, history, broker))).thenCompose(_ ->
         all(
             survey.reports().brokers().keySet().stream()
                 .map(id -> call(id, DISCARD, request.apply(id), local::discard))));

@@ -82,9 +82,8 @@ public final class TrashFeature implements Feature {
       this.offsets = new OffsetTrash(broker);
       this.rows = new MetadataRows(broker.quorum().controllerChannel(), broker.dutyLoop());
       this.calls =
-          new TrashCalls(broker, new LocalTrash(broker, history, offsets), rows, retentionMs);
+          new TrashCalls(broker, new LocalTrash(broker, history, offsets), rows, history);
       trash.configure(history);
-      trash.surveyWith(new SurveyedHeads(broker, calls, history));
       if (retentionMs > 0) {
         broker
             .transactions()
@@ -240,6 +239,7 @@ public final class TrashFeature implements Feature {
       history.file.flush();
       offsets.file.flush();
       offsets.copies.flush();
+      history.remote.flush(broker.quorum().image(), rows);
       var _ =
           rows.write(history.missed.tick(trash, broker.partitions().directories().directories()));
       for (LogDirectory directory : broker.partitions().directories().directories()) {

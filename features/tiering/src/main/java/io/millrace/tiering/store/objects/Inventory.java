@@ -1,5 +1,6 @@
 package io.millrace.tiering.store.objects;
 
+import java.util.HashSet;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.DamagedObjectException;
 import io.millrace.tiering.store.PartitionManifest;
@@ -68,6 +69,25 @@ public final class Inventory {
     return foldersIn(List.of(ObjectNames.SEGMENTS))
         .flatMap(this::foldersIn)
         .flatMap(this::foldersIn)
+        .map(found -> partitionsOf(found.stream()));
+  }
+
+  /// Lists only the folders of these topics, by id, that the store has.
+  Call<List<TopicIdPartition>> partitionsOf(Map<Uuid, String> topics) {
+    Set<String> wanted = new HashSet<>();
+    topics.forEach((id, name) -> wanted.addAll(List.of(name + "/", name + "/" + id + "/")));
+    Function<List<String>, Call<List<String>>> descend =
+        folders ->
+            foldersIn(
+                folders.stream()
+                    .filter(it -> wanted.contains(it.substring(it.indexOf('/') + 1)))
+                    .toList());
+    return foldersIn(
+            topics.isEmpty()
+                ? List.of()
+                : List.of(ObjectNames.MANIFESTS, ObjectNames.SEGMENTS, ObjectNames.OWNERS))
+        .flatMap(descend)
+        .flatMap(descend)
         .map(found -> partitionsOf(found.stream()));
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.tiering.store.objects;
 
+import io.millrace.tiering.store.StoreMetadata.StoredObject;
 import io.millrace.tiering.store.SegmentContent;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType
 /// manifests/TOPIC/TOPIC-ID/PARTITION/EPOCH-topic.trashed         the topic is in the trash
 /// manifests/TOPIC/TOPIC-ID/PARTITION/SEGMENT-ID.undone           segments that a restore has undone
 /// manifests/TOPIC/TOPIC-ID/PARTITION/SEGMENT-ID.unresolved       those whose trash entry is still there
+/// manifests/TOPIC/TOPIC-ID/PARTITION/history.diverged            unknown segments hold a lost history
 /// owners/TOPIC/TOPIC-ID/PARTITION/EPOCH-CLUSTER-ID.owner         the last in order counts
 /// ```
 final class ObjectNames {
@@ -34,6 +36,7 @@ final class ObjectNames {
   static final String PENDING = ".pending";
   static final String UNDONE = ".undone";
   static final String UNRESOLVED = ".unresolved";
+  static final String DIVERGED = "history.diverged";
   static final String DELETED = "-topic.trashed";
   static final String SEGMENTS = "segments/";
   static final String OWNERS = "owners/";
@@ -41,8 +44,26 @@ final class ObjectNames {
   private static final Pattern PARTITION =
       Pattern.compile("\\w+/([^/]+)/([\\w-]{22})/(\\d{1,9})/[^/]*");
   private static final Pattern NUMBERED = Pattern.compile(".*/0*(\\d{1,18})-[^/]+");
+  private static final Pattern OF_SEGMENT =
+      Pattern.compile(".*/(?:\\d{20}-([\\w-]{22})\\.[^/]+|([\\w-]{22})\\.pending(?:\\.tmp)?)");
 
   private ObjectNames() {}
+
+  /// Empty unless the key is a segment's, or its pending record's.
+  static Stream<StoredObject> objectOf(String key) {
+    Matcher name = OF_SEGMENT.matcher(key);
+    if (!name.matches()) {
+      return Stream.empty();
+    }
+    return Stream.of(
+        name.group(1) == null
+            ? new StoredObject(key, Uuid.fromString(name.group(2)), Long.MAX_VALUE)
+            : new StoredObject(key, Uuid.fromString(name.group(1)), numberOf(key)));
+  }
+
+  static boolean showsDivergence(String key) {
+    return Stream.of(DIVERGED, UNDONE, UNRESOLVED).anyMatch(key::endsWith);
+  }
 
   /// Empty for a key outside of all partitions.
   static Optional<TopicIdPartition> partitionOf(String key) {

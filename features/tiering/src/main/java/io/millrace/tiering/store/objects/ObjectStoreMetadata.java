@@ -26,6 +26,39 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 record ObjectStoreMetadata(SealedObjects objects, Lane lane) implements StoreMetadata {
 
   @Override
+  public boolean canList() {
+    return true;
+  }
+
+  @Override
+  public void list(TopicIdPartition partition, Completion<Listing> then) {
+    Call.all(
+            Stream.of(ObjectNames.manifests(partition), ObjectNames.segments(partition))
+                .map(folder -> objects.keysIn(lane, folder))
+                .toList())
+        .map(keys ->
+            new Listing(
+                keys.stream().flatMap(List::stream).flatMap(ObjectNames::objectOf).toList(),
+                keys.getFirst().stream().anyMatch(ObjectNames::showsDivergence)))
+        .start(then);
+  }
+
+  @Override
+  public void partitionsOf(Map<Uuid, String> topics, Completion<List<TopicIdPartition>> then) {
+    new Inventory(objects, lane).partitionsOf(topics).start(then);
+  }
+
+  @Override
+  public void deleteObjects(List<StoredObject> orphans, Completion<Done> then) {
+    objects.deleteAll(lane, orphans.stream().map(StoredObject::key)).start(then);
+  }
+
+  @Override
+  public void markDiverged(TopicIdPartition partition, Completion<Done> then) {
+    objects.write(lane, ObjectNames.manifests(partition) + ObjectNames.DIVERGED, new byte[0]).start(then);
+  }
+
+  @Override
   public boolean isReadOnly() {
     return objects.readOnly();
   }
