@@ -1,5 +1,7 @@
 package io.millrace.simulation;
 
+import io.millrace.simulation.scene.CollectorStopScenes;
+import io.millrace.simulation.scene.CollectorScenes;
 import io.millrace.simulation.coordinator.ClockScenes;
 import io.millrace.simulation.coordinator.CompletionScenes;
 import io.millrace.simulation.coordinator.FullDiskScenes;
@@ -162,6 +164,11 @@ class ClusterScenesTest {
   @TestFactory
   Stream<DynamicTest> tiering() {
     return SharedLoader.scenes(TierRecoveryScenes.class, UndoneElectionScenes.class);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> collector() {
+    return SharedLoader.scenes(CollectorScenes.class, CollectorStopScenes.class);
   }
 
   @TestFactory

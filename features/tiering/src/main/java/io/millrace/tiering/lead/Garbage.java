@@ -78,6 +78,10 @@ record Garbage(
   record Listing(
       List<StoredObject> objects, Set<Uuid> inManifest, Set<StoredObject> unreferencedBefore) {
     static final Listing NONE = new Listing(List.of(), Set.of(), Set.of());
+
+    boolean wasUnreferenced(StoredObject object) {
+      return unreferencedBefore.contains(object);
+    }
   }
 
   sealed interface Facts {}
@@ -188,7 +192,7 @@ record Garbage(
 
   /// The records of a lost history stay until the log start offset passes them.
   private static boolean isOrphan(StoredObject object, Live facts) {
-    return facts.listing.unreferencedBefore.contains(object)
+    return facts.listing.wasUnreferenced(object)
         && (!facts.stops.contains(Stop.DIVERGED) || object.startOffset() < facts.log.startOffset);
   }
 

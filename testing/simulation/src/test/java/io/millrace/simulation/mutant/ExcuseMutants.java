@@ -188,7 +188,8 @@ final class ExcuseMutants {
         Mutant.of(
                 PREFIX + "a purged entry that has returned, a later trim deletes remote segments",
                 regression("returned-trash-item-blocks-other-partitions"),
-                in("tiering.read.TierView", "trashedFrom").returns(Long.MAX_VALUE))
+                in("tiering.read.TierView", "trashedFrom").returns(Long.MAX_VALUE),
+in("tiering.lead.Garbage", "isReleased").returns(true))
             .caught(1, Set.of("RemovedRecordsReturn")),
         of(
             "the gaps of a restored topic, a replica ignores a missing segment",
@@ -220,7 +221,7 @@ final class ExcuseMutants {
         Mutant.of(
                 PREFIX + "a move, a new leader deletes the remote segments of a trim",
                 regression("tiered-trim-before-a-move"),
-                in("trash.feature.SurveyedHeads", "keptFrom").returns(Long.MAX_VALUE))
+                in("tiering.lead.Garbage", "isReleased").returns(true))
             .caught(5_000_504, Set.of("RemovedRecordsReturn")),
         of(
             "a full disk, an eviction is not reported",

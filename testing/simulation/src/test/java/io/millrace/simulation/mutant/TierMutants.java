@@ -75,7 +75,7 @@ final class TierMutants {
         inScene(
             "forgets the trimmed segments with the catalog",
             "TierRecoveryScenes.trimmedSegmentsOutliveTheCatalogAndTheirTopic",
-            in("tiering.read.TierView", "trashedFrom").returns(Long.MAX_VALUE)),
+            in("tiering.lead.Manifests", "retired").takes("isLive", false)),
         inScene(
             "rejects the whole segment that spans an undone election",
             "UndoneElectionScenes.theRecordsBelowTheDivergenceAreServedAndTheOthersReported",
@@ -128,8 +128,8 @@ final class TierMutants {
             CALM,
             1,
             "ObjectsMatchCatalog",
-            in("tiering.lead.Disposal", "decideDiscard").takes("isLive", true),
-            in("tiering.lead.Disposal", "isSpare").takes("Chain.endOffset", 0L)),
+            in("tiering.lead.LiveCollection", "isUploading").takes("canList", false),
+in("tiering.lead.LiveCollection", "isUploading").takes("uploadGraceMs", Long.MAX_VALUE)),
         of(
             "counts twice what two leaders have copied",
             ELECTIONS,
@@ -162,7 +162,7 @@ final class TierMutants {
             CALM,
             2,
             "ObjectsMatchCatalog",
-            in("tiering.lead.Sweeper", "isLeftOver").returns(false)),
+            in("tiering.lead.DeletedTopics", "track").isEmpty()),
         of(
             "lets a compacted segment begin behind its first offset",
             CALM,

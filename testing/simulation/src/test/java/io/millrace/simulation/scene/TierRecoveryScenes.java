@@ -185,8 +185,13 @@ public final class TierRecoveryScenes {
   }
 
   static TrashCluster tiered(Map<String, String> settings) {
+    return tiered(settings, Map.of());
+  }
+
+  static TrashCluster tiered(Map<String, String> settings, Map<String, String> ofBrokers) {
     Map<String, String> properties = new TreeMap<>(TieredWork.SETTINGS);
     properties.put("rlmm.config.remote.log.metadata.topic.num.partitions", "1");
+    properties.putAll(ofBrokers);
     properties.put("log.initial.task.delay.ms", "0");
     Map<String, String> all =
         new TreeMap<>(
