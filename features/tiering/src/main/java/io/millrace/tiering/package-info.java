@@ -14,28 +14,17 @@
 /// `tier`, and each answer of the store is a message to it. Nothing here waits on a connection's
 /// loop or on the node's workers.
 ///
-/// Invariants:
+/// Invariants, beside those of [io.millrace.tiering.lead]:
 ///
 /// 1. A segment leaves the disk only when the catalog has live segments for all its offsets.
-/// 2. A live segment is discarded only where others serve its offsets, or they lie below the log
-///    start of every replica that may be elected, or a link copies them again (`MirrorDiscard`).
-/// 3. The catalog names a segment from before its upload until after its objects are deleted.
-/// 4. A catalog that is not read yet says nothing, and one that is read may have lost records. Only
+/// 2. A catalog that is not read yet says nothing, and one that is read may have lost records. Only
 ///    [io.millrace.tiering.catalog.CatalogRecovery] shows that a segment is missing.
-/// 5. Locally compacted segments are never read after the segments of another replica
+/// 3. Locally compacted segments are never read after the segments of another replica
 ///    ([io.millrace.log.tier.CompactedPrefix]).
-/// 6. A record is missing from the live segments only if they hold its replacement, including that
-///    record's commit marker. The store alone therefore holds a past state of the partition.
-/// 7. Expiry removes only segments beyond `retention.ms` or `retention.bytes`.
-/// 8. A manifest is written only from a catalog that was compared with the previous manifest.
-/// 9. The objects of a segment stay as long as the manifest lists it.
-/// 10. Only the cluster that owns a partition changes its objects.
-/// 11. A recovered segment counts as a copy of local records only after a comparison with them. A
-///     manifest that fails the comparison is replaced before the next upload.
-/// 12. If compaction may have removed a value because of a record that the log has lost, that
-///     record is in the trash before the leader adds or deletes the segments concerned.
-/// 13. A mirror appends only when all live segments beyond its log end are unverified. A restored
-///     source may reuse their leader epochs for other records.
+/// 4. If compaction may have removed a value because of a record that the log has lost, that record
+///    is in the trash before the leader adds or deletes the segments concerned.
+/// 5. A mirror appends only when all live segments beyond its log end are unverified. A restored
+///    source may reuse their leader epochs for other records.
 @NullMarked
 package io.millrace.tiering;
 

@@ -1,7 +1,5 @@
 package io.millrace.simulation;
 
-import io.millrace.simulation.scene.CollectorStopScenes;
-import io.millrace.simulation.scene.CollectorScenes;
 import io.millrace.simulation.coordinator.ClockScenes;
 import io.millrace.simulation.coordinator.CompletionScenes;
 import io.millrace.simulation.coordinator.FullDiskScenes;
@@ -12,6 +10,8 @@ import io.millrace.simulation.identity.RestoreScenes;
 import io.millrace.simulation.scene.BackupScenes;
 import io.millrace.simulation.scene.BusyLoopScenes;
 import io.millrace.simulation.scene.ClockJumpScenes;
+import io.millrace.simulation.scene.CollectorScenes;
+import io.millrace.simulation.scene.CollectorStopScenes;
 import io.millrace.simulation.scene.CrashedReplicaScenes;
 import io.millrace.simulation.scene.DelayedUndoScenes;
 import io.millrace.simulation.scene.DroppedPacketScenes;

@@ -1,10 +1,8 @@
 package io.millrace.tiering.catalog;
 
-import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.identity.MetadataRestores;
-import java.util.ArrayList;
+import io.millrace.metadata.identity.TopicDeletion;
 import java.util.Collection;
-import java.util.List;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.image.MetadataImage;

@@ -3,7 +3,6 @@ package io.millrace.tiering.catalog;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.SegmentStore.Done;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -9,6 +9,9 @@
 ///           +----------------------------------------------+
 /// ```
 ///
+/// A [retired][io.millrace.tiering.catalog.RemoteSegment#retired] segment stays in
+/// `COPY_SEGMENT_FINISHED`.
+///
 /// A batch is a compare-and-set. It names the offset up to which its writer had read, and counts
 /// only where no other record of the same partition came between. So a former leader, or a request
 /// that arrives late, does no harm. [io.millrace.tiering.catalog.SegmentRecords] has the format.

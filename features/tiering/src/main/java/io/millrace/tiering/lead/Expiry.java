@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
-/// `retention.ms` and `retention.bytes` of a tiered log. They raise its start; the [Collector] and local
-/// retention remove what lies below. An offset that is both remote and local counts once.
+/// `retention.ms` and `retention.bytes` of a tiered log. They raise its start; the [Collector] and
+/// local retention remove what lies below. An offset that is both remote and local counts once.
 public final class Expiry {
 
   /// A segment, remote or local, as far as it is not counted before.

@@ -64,8 +64,8 @@ final class Gaps implements Duty {
     return reconciled == reign.catalog().generation(reign.partition().id());
   }
 
-  /// Whether the manifest must be replaced before an upload (L11). Once local records are
-  /// deleted, a later recovery has nothing to compare it with.
+  /// Whether the manifest must be replaced before an upload (L11). Once local records are deleted,
+  /// a later recovery has nothing to compare it with.
   boolean isManifestDivergent() {
     return divergentEpoch >= 0 || !undonePending.isEmpty();
   }

@@ -65,8 +65,7 @@ record Garbage(
       long servedBelow,
       Set<Uuid> inUse,
       boolean dropsAll,
-      Predicate<RemoteSegment> deletable) {
-  }
+      Predicate<RemoteSegment> deletable) {}
 
   /// @param expiredBeforeMs earlier retirements have expired
   /// @param erasedBelow the records below this offset have left the trash
@@ -122,7 +121,8 @@ record Garbage(
     }
     Verdict last = foreign ? Verdict.FORGET : Verdict.DELETE;
     var verdicts =
-        facts.segments.stream().collect(groupingBy(it -> it.isDiscarded() ? last : Verdict.DISCARD));
+        facts.segments.stream()
+            .collect(groupingBy(it -> it.isDiscarded() ? last : Verdict.DISCARD));
     return new Garbage(
         verdicts, List.of(), List.of(), !foreign && !verdicts.containsKey(Verdict.DISCARD));
   }

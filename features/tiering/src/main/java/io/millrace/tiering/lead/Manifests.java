@@ -112,7 +112,9 @@ final class Manifests implements Duty {
     long start = view.log().logStartOffset();
     return view.segments().all().size() == view.chain().links().size()
         ? List.of()
-        : view.segments().all().stream().filter(it -> it.isLive() && it.endOffset() <= start).toList();
+        : view.segments().all().stream()
+            .filter(it -> it.isLive() && it.endOffset() <= start)
+            .toList();
   }
 
   /// After a restore of all disks, the manifests of undone leader epochs would hide this leader's,

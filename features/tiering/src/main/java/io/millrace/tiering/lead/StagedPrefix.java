@@ -19,13 +19,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 
 /// The uploads of a log's [CompactedPrefix]. They stay in `COPY_SEGMENT_STARTED` until all are
 /// stored. Then they become live together and replace the copies of earlier leaders.
 ///
-/// A partial prefix would lack keys whose newer values are not uploaded yet.
+/// A partial prefix would lack keys whose newer values are not uploaded yet. The cleaner's
+/// checkpoint cannot delimit it, because it misses interrupted passes, and batches that were
+/// compacted before they were replicated. A leader change restarts the upload, and
+/// `remote.copy.lag.*` does not pause it.
 final class StagedPrefix {
 
   private final Reign reign;

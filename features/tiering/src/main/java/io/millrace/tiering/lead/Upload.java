@@ -141,8 +141,7 @@ record Upload(
     List<Change> changes = new ArrayList<>();
     changes.add(
         new Change(finished(host, stored, stored.customMetadata().orElse(null)), compacted));
-    replaced.forEach(
-        old -> changes.add(Change.discarding(host, old)));
+    replaced.forEach(old -> changes.add(Change.discarding(host, old)));
     reign.write(changes, reign.then(_ -> onReplayed(stored), then));
   }
 
@@ -167,8 +166,8 @@ record Upload(
         && losesNoOffsets(begun, segments);
   }
 
-  /// L1. A source may serve more offsets now than when the pass began, if a segment that
-  /// overlapped it was discarded meanwhile.
+  /// L1. A source may serve more offsets now than when the pass began, if a segment that overlapped
+  /// it was discarded meanwhile.
   private boolean losesNoOffsets(RemoteLogSegmentMetadata begun, PartitionSegments segments) {
     return replaced.isEmpty()
         || new Coverage(segments.all(), Set.of(begun.remoteLogSegmentId().id()), replaced)
@@ -177,9 +176,10 @@ record Upload(
 
   /// For a segment that can never be live. The next leader may have deleted it before it arrived.
   private void abort(RemoteLogSegmentMetadata segment, IOException why) {
-    reign.collector().abort(
-        segment,
-        reign.host().control().then(_ -> then.onFailed(why), _ -> then.onFailed(why)));
+    reign
+        .collector()
+        .abort(
+            segment, reign.host().control().then(_ -> then.onFailed(why), _ -> then.onFailed(why)));
   }
 
   static IOException overtaken() {

@@ -1,37 +1,45 @@
-/// What the leader of a tiered partition does. [io.millrace.tiering.lead.Leadership] runs its
-/// duties in rounds, one at a time. Each duty decides anew from the log and the catalog, so the
-/// next leader goes on wherever this one ends.
+/// What the leader of a tiered partition does: upload, expire, compact and collect garbage. Control
+/// plane.
 ///
-/// ## Locally compacted segments move as a unit
+/// [Leadership] runs its duties in rounds, one task at a time. Each duty decides anew from the log
+/// and the catalog, so the next leader continues wherever this one ends.
 ///
-/// 1. Each in-sync replica scans its batch headers for missing records to find its compacted
-///    prefix.
-/// 2. A leader whose next upload is inside its prefix starts again at its first local segment. It
-///    uploads everything that a cleaner may have read, and rolls the active segment if necessary.
-/// 3. One catalog batch makes these segments live and discards earlier copies.
-/// 4. A replica deletes its local prefix all at once, after the store covers it.
+/// ```
+///           Upload            Expiry, a trim             expired or erased
+///  uploading -----> live ------------------------> retired -------------> discarded ---> deleted
+///      |             |   replaced by Compactions or StagedPrefix              ^   no manifest
+///      +-------------+--------------------------------------------------------+   lists it
+///       failed
 ///
-/// The cleaner's checkpoint would not do, because it misses interrupted passes, and batches that
-/// were compacted before they were replicated. Publishing segment by segment, with a delayed
-/// manifest, would need a new catalog field for the next leader.
+///  LiveCollection --+  facts                  verdicts                   the catalog,
+///                   +--------> Garbage.find ----------> Collector -----> the store
+///  DeletedTopics ---+
+/// ```
 ///
-/// - A leader change restarts the upload. Once it has begun, `remote.copy.lag.*` does not pause it.
-/// - Above 1,000 segments, publishing takes several consecutive batches. After a failure between
-///   them consumers are unaffected, but a restore may lack keys until the rest is published.
-/// - A topic that no longer has `cleanup.policy=compact` is scanned only on replicas with a cleaner
-///   checkpoint.
+/// The facts are replicated: the catalog, the metadata and the store. A broker's own trash can only
+/// delay a deletion. A fact in doubt is a [Garbage.Stop], which costs storage and no data.
 ///
-/// ## Remote compaction waits for remote markers
+/// Invariants:
 ///
-/// A restore aborts transactions that are open at the last remote offset. A compaction pass
-/// therefore stops before the first segment with such a transaction, even if it is committed
-/// locally. It continues once the marker's segment is uploaded.
+/// - L1: A live segment is discarded only if others serve its offsets, if they lie below the log
+///   start of every electable replica, or if a link copies them again. Disabling tiering discards
+///   the rest only while all replicas are in sync.
+/// - L2: The catalog names a segment before its upload, and discards it before its deletion.
+/// - L3: The objects of a segment stay as long as the manifest lists it as readable.
+/// - L4: Only the cluster that owns a partition changes its objects.
+/// - L5: A retired segment stays for `trash.retention.ms`, unless its records are erased.
+/// - L6: A topic's objects are deleted only after its proven deletion has left the trash.
+/// - L7: An object that the catalog lacks is deleted only if it was unreferenced in two listings, a
+///   grace period apart. A stale listing therefore only delays that.
+/// - L8: Expiry removes only segments beyond `retention.ms` or `retention.bytes`.
+/// - L9: A manifest is written only from a catalog that was compared with the previous one
+///   ([Gaps]).
+/// - L10: A record is missing from the live segments only if they hold its replacement and that
+///   record's commit marker. The store alone therefore holds a past state of the partition.
+/// - L11: A recovered segment counts as a copy of local records only after a comparison with them.
+///   A manifest that fails it is replaced before the next upload.
 ///
-/// ## Disabling tiering waits for all replicas
-///
-/// Remote segments above the new log start offset are deleted only while all replicas are in sync.
-/// An offline replica could miss both the disabling and a later enabling, and would then have a gap
-/// before its local segments.
+/// L1 to L3, L6 and L8 to L10 are asserted. The simulator has a planted bug for each stop.
 @NullMarked
 package io.millrace.tiering.lead;
 

@@ -163,7 +163,8 @@ final class FolderTier implements AutoCloseable {
             null,
             compacted,
             RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
- false,           1,
+            false,
+            1,
             0,
             0);
     StoreBench.<Optional<CustomMetadata>>await(

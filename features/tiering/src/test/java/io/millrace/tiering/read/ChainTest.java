@@ -29,7 +29,8 @@ class ChainTest {
         null,
         null,
         RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
- false,       1,
+        false,
+        1,
         0,
         0);
   }

@@ -1,8 +1,8 @@
 package io.millrace.trash.feature;
 
-import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.admin.trash.TrashOperations.RestorePlan;
 import io.millrace.admin.trash.UndoReference.Part;
+import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.metadata.table.ChunkedTable;
 import io.millrace.metadata.table.Codec;
 import io.millrace.metadata.table.Put;
@@ -19,7 +19,8 @@ import org.apache.kafka.image.TopicImage;
 import org.jspecify.annotations.Nullable;
 
 /// What a restore has decided about the steps after the creation of its topic. It is in the
-/// metadata from before the remote segments are copied until the last step, so that any broker can continue (T12).
+/// metadata from before the remote segments are copied until the last step, so that any broker can
+/// continue (T12).
 ///
 /// @param firstCopyMs with `lastCopyMs`, when the entry's copies were created. They identify it
 ///   after a broker has discarded the copy that its id is derived from
@@ -87,10 +88,11 @@ record PendingRestore(
       return null;
     }
     PendingRestore pending = TABLE.get(image, topic.id());
-    return pending.entry.equals(found.entry().id())
-            || (!found.copies().isEmpty() && pending.hasPlanned(found))
-        ? pending
-        : null;
+    return pending.isOf(found) ? pending : null;
+  }
+
+  private boolean isOf(Survey.Found found) {
+    return entry.equals(found.entry().id()) || (!found.copies().isEmpty() && hasPlanned(found));
   }
 
   /// The new topic ids of this entry's restores that have not created their topic.
@@ -99,7 +101,7 @@ record PendingRestore(
         .filter(id -> image.topics().getTopic(id) == null && exists(image, id))
         .filter(id -> !id.toString().equals(found.topicId()))
         .filter(id -> !TopicDeletion.TABLE.contains(image, id))
-        .filter(id -> TABLE.get(image, id).hasPlanned(found));
+        .filter(id -> TABLE.get(image, id).isOf(found));
   }
 
   /// Whether all copies of the entry existed when the restore was decided.

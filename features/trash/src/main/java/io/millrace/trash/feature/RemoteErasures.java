@@ -1,22 +1,22 @@
 package io.millrace.trash.feature;
 
-import io.millrace.metadata.identity.TopicDeletion.Copies;
 import io.millrace.metadata.identity.TopicDeletion;
-import io.millrace.spi.BrokerContext;
-import java.util.function.IntFunction;
-import java.util.HashSet;
-import java.util.Set;
+import io.millrace.metadata.identity.TopicDeletion.Copies;
 import io.millrace.metadata.table.Codec;
 import io.millrace.metadata.table.MetadataTable;
 import io.millrace.metadata.table.PartitionKey;
 import io.millrace.metadata.table.Put;
 import io.millrace.metadata.table.TableRegistry;
+import io.millrace.spi.BrokerContext;
 import io.millrace.spi.MetadataRows;
 import io.millrace.trash.TrashCause;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;

@@ -1,9 +1,9 @@
 package io.millrace.trash.feature;
 
-import io.millrace.metadata.table.Put;
-import io.millrace.metadata.identity.TopicDeletion;
 import io.millrace.admin.trash.TrashOperations.RestorePlan;
 import io.millrace.admin.trash.UndoReference.Part;
+import io.millrace.metadata.identity.TopicDeletion;
+import io.millrace.metadata.table.Put;
 import io.millrace.spi.BrokerContext;
 import io.millrace.spi.MetadataRows;
 import io.millrace.spi.management.KafkaResponses;
@@ -191,14 +191,16 @@ record RestoreCompletion(
             && !source.topicId().equals(topicId.toString())
             && survey.entries().stream().filter(it -> it.topicId().equals(source.topicId())).count()
                 == 1;
-    return calls.discard(
-        survey,
-        id ->
-            new LocalTrash.Discard(
-                items.apply(id),
-                unused ? List.of(source.topicId()) : List.of(),
-                List.of(),
-                List.of())).thenCompose(_ -> rows.write(unused ? releaseSource(items) : List.of()));
+    return calls
+        .discard(
+            survey,
+            id ->
+                new LocalTrash.Discard(
+                    items.apply(id),
+                    unused ? List.of(source.topicId()) : List.of(),
+                    List.of(),
+                    List.of()))
+        .thenCompose(_ -> rows.write(unused ? releaseSource(items) : List.of()));
   }
 
   /// The new topic has copies of the remote segments. A copy that stays still needs the originals.

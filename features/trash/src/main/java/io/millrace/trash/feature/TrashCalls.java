@@ -138,10 +138,12 @@ final class TrashCalls {
             ? CompletableFuture.completedFuture(null)
             : OffsetCopies.recordPurge(
                 rows, broker.quorum().image(), saved, broker.world().clock(), retentionMs);
-    return recorded.thenCompose(_ -> rows.write(RemoteErasures.of(survey, request, history, broker))).thenCompose(_ ->
-        all(
-            survey.reports().brokers().keySet().stream()
-                .map(id -> call(id, DISCARD, request.apply(id), local::discard))));
+    return recorded
+        .thenCompose(_ -> rows.write(RemoteErasures.of(survey, request, history, broker)))
+        .thenCompose(_ ->
+            all(
+                survey.reports().brokers().keySet().stream()
+                    .map(id -> call(id, DISCARD, request.apply(id), local::discard))));
   }
 
   /// Never fails. The entries of an earlier release or an unavailable broker keep the former id.

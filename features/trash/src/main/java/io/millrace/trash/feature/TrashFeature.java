@@ -81,8 +81,7 @@ public final class TrashFeature implements Feature {
       this.history = new TopicHistory(broker, retentionMs);
       this.offsets = new OffsetTrash(broker);
       this.rows = new MetadataRows(broker.quorum().controllerChannel(), broker.dutyLoop());
-      this.calls =
-          new TrashCalls(broker, new LocalTrash(broker, history, offsets), rows, history);
+      this.calls = new TrashCalls(broker, new LocalTrash(broker, history, offsets), rows, history);
       trash.configure(history);
       if (retentionMs > 0) {
         broker

@@ -1,8 +1,5 @@
 package io.millrace.acceptance.tier;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import java.time.Duration;
 import io.millrace.acceptance.harness.Await;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -10,6 +7,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Relays HTTP on the loopback address, and swallows chosen requests. Their sender waits at a known
@@ -109,7 +109,8 @@ final class Gate implements AutoCloseable {
     }
     try (var server = new Socket(InetAddress.getLoopbackAddress(), serverPort)) {
       String closing =
-          request.replaceFirst("(?im)^connection:.*\r\n", "").strip() + "\r\nConnection: close\r\n\r\n";
+          request.replaceFirst("(?im)^connection:.*\r\n", "").strip()
+              + "\r\nConnection: close\r\n\r\n";
       server.getOutputStream().write(closing.getBytes(StandardCharsets.ISO_8859_1));
       var response = new Response(System.nanoTime(), server.getInputStream().readAllBytes());
       listings.put(line, response);

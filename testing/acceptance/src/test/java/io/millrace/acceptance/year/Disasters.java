@@ -2,6 +2,7 @@ package io.millrace.acceptance.year;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Suite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -125,7 +126,6 @@ final class Disasters {
     }
     site.clusters().forEach(Cluster::close);
     site.mirror = null;
-    site.mayHaveOrphanedObjects = true;
     site.withdrawn.clear();
     site.applications.abort();
     site.ledger.forgetConsumed(Applications.TOPICS);
@@ -168,6 +168,22 @@ final class Disasters {
     var ends = cluster.offsets(Applications.TOPICS, OffsetSpec.latest());
     site.committed.replaceAll((partition, offset) -> Math.min(offset, ends.get(partition)));
     Audit.compare(site, tiered);
+    removeLostTrash(site);
+  }
+
+  /// The lost cluster still owns its deleted topics, so the manual leaves them to the operator.
+  private static void removeLostTrash(Site site) {
+    List<String> restored =
+        Clients.get(site.primary.administrator().admin().listTopics().listings()).stream()
+            .map(it -> it.topicId().toString())
+            .toList();
+    Path store = site.directory.resolve("store");
+    Suite.walk(store)
+        .filter(it ->
+            store.relativize(it).toString().matches("(segments|manifests|owners)/[^/]+/[^/]+"))
+        .filter(it -> !restored.contains(it.getFileName().toString()))
+        .toList()
+        .forEach(Suite::delete);
   }
 
   /// Waits until the store has marked it as deleted.

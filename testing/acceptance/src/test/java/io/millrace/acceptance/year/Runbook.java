@@ -159,7 +159,6 @@ final class Runbook {
         Program.Ended ended = process.awaitEnd(Wait.PATIENCE);
         site.log("  the command exits with %s %s", ended.exitCode(), ended.err().strip());
         if (start.startsWith("trash")) {
-          site.mayHaveOrphanedObjects = true;
           // The runbook requires all brokers.
           site.primary.awaitHealthy();
         }

@@ -54,10 +54,6 @@ final class Site implements AutoCloseable {
   /// Clients with credentials that the primary must refuse.
   final List<Clients> withdrawn = new ArrayList<>();
 
-  /// Whether the store may have objects that no purge reaches: the copies of a restore whose broker
-  /// was killed, which expire after a day, or the trash of a lost cluster.
-  boolean mayHaveOrphanedObjects;
-
   String password = "first-secret";
 
   /// Each operation gets its own, so that its choices do not depend on earlier ones.

@@ -90,7 +90,7 @@ final class Year {
       }
       healthy = audit(site, audit, i == length - 1);
     }
-    if (healthy && site.shape.tiered() && !site.mayHaveOrphanedObjects) {
+    if (healthy && site.shape.tiered()) {
       attempt(site, () -> Audit.checkStoreFreed(site));
     }
   }

@@ -189,7 +189,7 @@ final class ExcuseMutants {
                 PREFIX + "a purged entry that has returned, a later trim deletes remote segments",
                 regression("returned-trash-item-blocks-other-partitions"),
                 in("tiering.read.TierView", "trashedFrom").returns(Long.MAX_VALUE),
-in("tiering.lead.Garbage", "isReleased").returns(true))
+                in("tiering.lead.Garbage", "isReleased").returns(true))
             .caught(1, Set.of("RemovedRecordsReturn")),
         of(
             "the gaps of a restored topic, a replica ignores a missing segment",

@@ -26,7 +26,7 @@ final class Mutants {
                 SceneMutants.all(),
                 StormMutants.all(),
                 TierMutants.all(),
-CollectorMutants.all(),
+                CollectorMutants.all(),
                 TransactionMutants.all())
             .flatMap(List::stream)
             .toList();

@@ -129,7 +129,8 @@ final class TierMutants {
             1,
             "ObjectsMatchCatalog",
             in("tiering.lead.LiveCollection", "isUploading").takes("canList", false),
-in("tiering.lead.LiveCollection", "isUploading").takes("uploadGraceMs", Long.MAX_VALUE)),
+            in("tiering.lead.LiveCollection", "isUploading")
+                .takes("uploadGraceMs", Long.MAX_VALUE)),
         of(
             "counts twice what two leaders have copied",
             ELECTIONS,

@@ -6,10 +6,10 @@ import static io.millrace.simulation.scene.TrashCluster.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.ArrayList;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.cluster.SimulatedNode;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -197,7 +197,8 @@ public final class CollectorScenes {
   }
 
   static void awaitGone(TrashCluster c, List<String> keys) {
-    c.clusters.await("the deletion of " + keys, () -> keys.stream().noneMatch(c.objects()::contains));
+    c.clusters.await(
+        "the deletion of " + keys, () -> keys.stream().noneMatch(c.objects()::contains));
   }
 
   private static void awaitEmpty(TrashCluster c) {

@@ -1,6 +1,5 @@
 package io.millrace.tiering.store.objects;
 
-import java.util.HashSet;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.DamagedObjectException;
 import io.millrace.tiering.store.PartitionManifest;
@@ -12,6 +11,7 @@ import io.millrace.tiering.store.transfer.Lane;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

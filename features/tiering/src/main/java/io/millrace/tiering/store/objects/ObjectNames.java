@@ -1,7 +1,7 @@
 package io.millrace.tiering.store.objects;
 
-import io.millrace.tiering.store.StoreMetadata.StoredObject;
 import io.millrace.tiering.store.SegmentContent;
+import io.millrace.tiering.store.StoreMetadata.StoredObject;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

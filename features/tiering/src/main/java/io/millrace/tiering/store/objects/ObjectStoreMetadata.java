@@ -55,7 +55,9 @@ record ObjectStoreMetadata(SealedObjects objects, Lane lane) implements StoreMet
 
   @Override
   public void markDiverged(TopicIdPartition partition, Completion<Done> then) {
-    objects.write(lane, ObjectNames.manifests(partition) + ObjectNames.DIVERGED, new byte[0]).start(then);
+    objects
+        .write(lane, ObjectNames.manifests(partition) + ObjectNames.DIVERGED, new byte[0])
+        .start(then);
   }
 
   @Override
