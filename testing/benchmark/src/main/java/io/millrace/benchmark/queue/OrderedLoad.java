@@ -42,6 +42,7 @@ public record OrderedLoad(int keys, int workers, int jobMs, int poisonPercent) i
             run,
             topic,
             workers,
+            "1h",
             record -> {
               Waits.sleep(Duration.ofMillis(jobMs));
               return record.value()[0] >= poisonPercent;

@@ -44,7 +44,7 @@ public final class OrderedRestart {
   private Measurement measure(Trial run) throws IOException {
     Topic topic = run.topic(1);
     OtherWork otherWork = new OtherWork();
-    try (var group = new OrderedWorkers(run, topic, WORKERS, this::process)) {
+    try (var group = new OrderedWorkers(run, topic, WORKERS, "1ms", this::process)) {
       try (var producer = new Background("producer", stopped -> produce(topic, stopped))) {
         Waits.until("the first job", () -> group.accepted() > 0);
         Waits.sleepSeconds(run.scale().seconds());

@@ -29,15 +29,21 @@ final class OrderedWorkers implements AutoCloseable {
   private final Map<ByteBuffer, Long> latestOffsets = new ConcurrentHashMap<>();
   private final AtomicLong accepted = new AtomicLong();
 
-  /// @param job returns whether it has succeeded; otherwise its retry waits for an hour
-  OrderedWorkers(Trial run, Topic topic, int count, Predicate<ConsumerRecord<byte[], byte[]>> job) {
+  /// @param job returns whether it has succeeded; otherwise the record is released
+  /// @param retryWait before each further delivery, also after a connection has lost its locks
+  OrderedWorkers(
+      Trial run,
+      Topic topic,
+      int count,
+      String retryWait,
+      Predicate<ConsumerRecord<byte[], byte[]>> job) {
     LoadException.require(!run.isKafka(), "Kafka has no order by key; use --against none");
     String group = run.newName();
     var changes =
         Stream.of(
                 new ConfigEntry("share.auto.offset.reset", "earliest"),
                 new ConfigEntry("share.order", "key"),
-                new ConfigEntry("share.retry.schedule", "1h"))
+                new ConfigEntry("share.retry.schedule", retryWait))
             .map(it -> new AlterConfigOp(it, AlterConfigOp.OpType.SET))
             .toList();
     var resource = new ConfigResource(ConfigResource.Type.GROUP, group);
