@@ -64,7 +64,7 @@ final class ClusterRows {
         fleet("fleet", Nodes.THREE, FleetLoad.RATE, FleetLoad::searching),
         fleet("secure-fleet", Nodes.TLS, FleetLoad.RATE, FleetLoad::searching),
         fleet("paced-fleet", Nodes.THREE, 1_000, clients -> clients.paced(1_000)),
-        cluster("production", Nodes.TLS, production::unsaturated, FLOOR)
+        cluster("production", Nodes.TLS, production, FLOOR)
             .titled(WITH_TLS + ", " + production.description()),
         row("cold-start", each(production::cold), ALONE, BY_NAME, NO_WARM_UP)
             .withMaxRuns(1)

@@ -4,7 +4,6 @@ import io.millrace.benchmark.broker.BrokerUnderTest;
 import io.millrace.benchmark.load.LoadException;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
-import io.millrace.benchmark.report.Publication;
 import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.RunLog;
 import io.millrace.benchmark.row.Load;
@@ -15,12 +14,11 @@ import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Scale;
 import io.millrace.benchmark.row.ShortTurns;
 import io.millrace.benchmark.row.Trial;
+import io.millrace.benchmark.row.WarmUp;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -29,7 +27,7 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /// Runs rows on all brokers in turns: A, B, A, B. A row goes on until every broker has as many
-/// quiet runs as asked for (or as the row gets at most), or [Options#maxRounds] are over.
+/// quiet runs as asked for (or as the row gets at most), or twice as many rounds are over.
 ///
 /// Two builds of Millrace differ by less than the first and the second place do. So they take turns
 /// in every row, and change places with every round. They share each run in [ShortTurns] where the
@@ -39,9 +37,6 @@ final class Comparison {
 
   /// The floor has little code to compile.
   private static final int FLOOR_WARM_UP_SECONDS = 15;
-
-  /// Within one round. Such a run ends early, so it costs less than a noisy one.
-  private static final int MAX_COLD_RUNS = 4;
 
   private static final Set<Metric> HEADLINE =
       EnumSet.of(
@@ -62,7 +57,6 @@ final class Comparison {
   private final Options options;
   private final Scale scale;
   private final int runs;
-  private final Map<String, Report.Row> results = new HashMap<>();
 
   Comparison(Field field, Options options) {
     this.field = field;
@@ -72,110 +66,17 @@ final class Comparison {
   }
 
   Report run(List<RowSpec> rows) throws IOException {
-    for (Report.Row stored : completeRows()) {
-      System.err.printf("bench: %-13s is published; --rows repeats it%n", stored.name());
-      results.put(stored.name(), stored);
-    }
+    List<Report.Row> results = new ArrayList<>();
     for (RowSpec row : rows) {
-      if (results.containsKey(row.name())) {
-        continue;
-      }
-      List<RowSpec> series = seriesOf(row, rows);
-      if (series.isEmpty()) {
-        store(run(row));
-      } else {
-        runSeries(series);
-      }
+      results.add(run(row));
     }
     for (RowSpec row : rows) {
       row.runner().afterAll();
     }
-    return report(
-        rows.stream().map(row -> Objects.requireNonNull(results.get(row.name()))).toList());
-  }
-
-  /// Publishes the row if every broker has run it.
-  private void store(Report.Row row) throws IOException {
-    results.put(row.name(), row);
-    if (options.publish != null && row.logs().size() == field.brokers().size()) {
-      Publication.update(options.publish, report(List.of(row)));
-    }
-  }
-
-  /// The remaining rows of this row's series, if it runs in one.
-  private List<RowSpec> seriesOf(RowSpec row, List<RowSpec> rows) {
-    if (options.publish == null || field.hasTwoBuilds()) {
-      return List.of();
-    }
-    return RowSet.SERIES.stream()
-        .filter(names -> names.contains(row.name()))
-        .flatMap(List::stream)
-        .filter(name -> !results.containsKey(name))
-        .flatMap(name -> rows.stream().filter(it -> it.name().equals(name)))
-        .toList();
-  }
-
-  /// The floor follows the first broker, under whose load the clients have compiled their code. It
-  /// has little to compile itself, so it gets new nodes for each row.
-  private void runSeries(List<RowSpec> series) throws IOException {
-    List<BrokerUnderTest> brokers = field.brokers();
-    runOnOneCluster(series, brokers.getFirst());
-    for (RowSpec row : series.stream().filter(this::hasFloor).toList()) {
-      try (BrokerUnderTest floor = field.floor()) {
-        Report.Row before = Objects.requireNonNull(results.get(row.name()));
-        RunLog log = run(row, List.of(floor)).getFirst();
-        store(new Report.Row(row.name(), row.title(), before.logs(), log));
-      }
-    }
-    for (BrokerUnderTest broker : brokers.subList(1, brokers.size())) {
-      runOnOneCluster(series, broker);
-    }
-  }
-
-  /// A failure may have damaged the cluster, so the remaining rows get a new one.
-  private void runOnOneCluster(List<RowSpec> rows, BrokerUnderTest broker) throws IOException {
-    Trial host = new Trial("series", broker, scale, false);
-    int done = 0;
-    for (boolean isSound = true; isSound && done < rows.size(); done++) {
-      RowSpec row = rows.get(done);
-      Seat seat = new Seat(row, broker);
-      attempt(
-          row,
-          List.of(seat),
-          () -> {
-            if (!host.hasCluster()) {
-              host.start(Objects.requireNonNull(row.nodes()));
-            }
-            seat.trial.use(host.cluster());
-          });
-      play(row, List.of(seat));
-      Report.Row before = results.get(row.name());
-      List<RunLog> logs = new ArrayList<>(before == null ? List.of() : before.logs());
-      logs.add(seat.log);
-      store(new Report.Row(row.name(), row.title(), logs, before == null ? null : before.floor()));
-      isSound = !seat.hasFailed();
-    }
-    close(host);
-    if (done < rows.size()) {
-      runOnOneCluster(rows.subList(done, rows.size()), broker);
-    }
-  }
-
-  /// Those of an earlier run of this publication.
-  private List<Report.Row> completeRows() throws IOException {
-    if (options.publish == null || !options.rows.isEmpty()) {
-      return List.of();
-    }
-    double noiseLimit = options.maxNoisePercent / PERCENT;
-    return new Publication(Publication.read(options.publish, report(List.of()), noiseLimit))
-        .rows(true);
-  }
-
-  private Report report(List<Report.Row> rows) {
     return new Report(
-        Conditions.of(field.brokers(), options, runs),
+        Conditions.of(field.brokers(), options),
         field.brokers().stream().map(BrokerUnderTest::name).toList(),
-        rows);
+        results);
   }
 
   private Report.Row run(RowSpec row) throws IOException {
@@ -235,9 +136,7 @@ final class Comparison {
     @Nullable Runner runner;
 
     Seat(RowSpec row, BrokerUnderTest broker) {
-      boolean isPublished =
-          options.publish != null && RowSet.PUBLISHED.rowNames().contains(row.name());
-      trial = new Trial(row.name(), broker, scale, isPublished);
+      trial = new Trial(row.name(), broker, scale);
     }
 
     boolean hasFailed() {
@@ -261,7 +160,7 @@ final class Comparison {
     prepare(row, seats);
     for (Seat seat : row.has(Trait.NO_WARM_UP) ? List.<Seat>of() : seats) {
       boolean isFloor = !field.brokers().contains(seat.trial.product());
-      int seconds = options.maxWarmUpSeconds(seat.trial.isKafka());
+      int seconds = options.maxWarmUpSeconds();
       var warmUp = new WarmUp(isFloor ? Math.min(seconds, FLOOR_WARM_UP_SECONDS) : seconds);
       attempt(row, List.of(seat), () -> warmUp.run(seat.runner(), seat.trial));
     }
@@ -269,7 +168,7 @@ final class Comparison {
     boolean asAsked = field.hasTwoBuilds() && options.runs != null;
     int wanted = asAsked ? runs : Math.min(options.runs(row.name()), row.maxRuns());
     for (int round = 1;
-        round <= options.maxRounds(wanted) && seats.stream().anyMatch(it -> it.needsRuns(wanted));
+        round <= 2 * wanted && seats.stream().anyMatch(it -> it.needsRuns(wanted));
         round++) {
       List<Seat> order = field.hasTwoBuilds() && round % 2 == 0 ? seats.reversed() : seats;
       String label = round + "/" + wanted;
@@ -313,16 +212,9 @@ final class Comparison {
   }
 
   private void measure(RowSpec row, Seat seat, String round) throws IOException {
-    for (int cold = 0; cold < MAX_COLD_RUNS; cold++) {
-      seat.trial.settle();
-      try (Trial run = seat.trial.nested()) {
-        Measurement measured = seat.runner().run(run);
-        if (!run.isColdKafka(measured)) {
-          note(row, seat, measured, round);
-          return;
-        }
-        run.note("run " + round + ": JIT compilation has not settled; it does not count");
-      }
+    seat.trial.settle();
+    try (Trial run = seat.trial.nested()) {
+      note(row, seat, seat.runner().run(run), round);
     }
   }
 

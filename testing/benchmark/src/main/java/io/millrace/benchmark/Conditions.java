@@ -51,7 +51,7 @@ final class Conditions {
     return overrides;
   }
 
-  static Map<String, String> of(List<BrokerUnderTest> brokers, Options options, int runs) {
+  static Map<String, String> of(List<BrokerUnderTest> brokers, Options options) {
     Map<String, String> conditions = new LinkedHashMap<>();
     conditions.put(
         "machine",
@@ -74,14 +74,13 @@ final class Conditions {
     conditions.put(
         "defaults",
         overrides.isEmpty() ? "as shipped" : "changed by " + String.join(", ", overrides));
-    int seconds = options.maxWarmUpSeconds(false);
-    int kafkaSeconds = options.maxWarmUpSeconds(true);
-    conditions.put(
-        "warm_up",
-        "until JIT compilation settles, with no new run after %d s%s"
-            .formatted(
-                seconds, seconds == kafkaSeconds ? "" : ", or " + kafkaSeconds + " s for Kafka"));
-    conditions.put("runs", "up to %d quiet ones each".formatted(runs));
+    if (options.publish == null) {
+      conditions.put(
+          "warm_up",
+          "until JIT compilation settles, with no new run after %d s"
+              .formatted(options.maxWarmUpSeconds()));
+      conditions.put("runs", "up to %d quiet ones each".formatted(options.runs()));
+    }
     conditions.put(
         "other_work",
         "at most %.0f %% of the machine%s"

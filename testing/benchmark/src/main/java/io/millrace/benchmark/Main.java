@@ -5,7 +5,6 @@ import io.millrace.admin.text.Unit;
 import io.millrace.benchmark.report.HtmlReport;
 import io.millrace.benchmark.report.Json;
 import io.millrace.benchmark.report.KnownRatios;
-import io.millrace.benchmark.report.Publication;
 import io.millrace.benchmark.report.ReleaseCheck;
 import io.millrace.benchmark.report.Report;
 import io.millrace.benchmark.report.Table;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -41,8 +39,8 @@ import picocli.CommandLine.ParseResult;
           + " programs used too much CPU."
     })
 public final class Main implements Callable<Integer> {
-  private static final int FAILED = 1;
-  private static final int NOISY = 3;
+  static final int FAILED = 1;
+  static final int NOISY = 3;
   private static final int WORSE = 4;
 
   @Mixin Options options = new Options();
@@ -84,13 +82,13 @@ public final class Main implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (options.publish != null) {
+      return new PublishCommand(spec.commandLine(), options).run(options.publish);
+    }
     KnownRatios known =
         options.check == null || options.checksRelease() ? null : known(options.check);
     if (known != null) {
       options.rows.addAll(known.rows());
-    }
-    if (options.publish != null && options.rows.isEmpty() && options.sets.isEmpty()) {
-      options.sets.add(RowSet.PUBLISHED);
     }
     List<RowSpec> rows = options.checksRelease() ? checkedRows() : chosen();
     if (options.list) {
@@ -103,9 +101,8 @@ public final class Main implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--against takes kafka, caching and one path at most");
     }
-    if (options.passes < 1 || (options.passes > 1 && options.publish != null)) {
-      throw new ParameterException(
-          spec.commandLine(), "--passes must be at least 1, and exactly 1 with --publish");
+    if (options.passes < 1) {
+      throw new ParameterException(spec.commandLine(), "--passes must be at least 1");
     }
     if (options.checksRelease() && !hasTwoBuilds()) {
       throw new ParameterException(
@@ -113,9 +110,6 @@ public final class Main implements Callable<Integer> {
           "--check needs a file of ratios, or only --against PATH with another millrace command");
     }
     checkPage();
-    if (options.publish != null) {
-      checkPublication(options.publish);
-    }
     Report report;
     try (Field field = Field.prepare(options)) {
       report = new Comparison(field, options).run(rows);
@@ -132,11 +126,6 @@ public final class Main implements Callable<Integer> {
     if (options.html != null) {
       HtmlReport.of(report).write(options.html);
     }
-    List<Report.Row> incomplete =
-        options.publish == null ? List.of() : new Publication(report).rows(false);
-    for (Report.Row row : incomplete) {
-      System.err.printf("bench: %s lacks figures; run the same command again%n", row.name());
-    }
     if (report.failed()) {
       return FAILED;
     }
@@ -149,7 +138,7 @@ public final class Main implements Callable<Integer> {
         case WORSE -> WORSE;
       };
     }
-    if (!incomplete.isEmpty() || !report.rows().stream().allMatch(Report.Row::isResult)) {
+    if (!report.rows().stream().allMatch(Report.Row::isResult)) {
       return NOISY;
     }
     List<String> regressions = known == null ? List.of() : known.regressions(report);
@@ -197,20 +186,6 @@ public final class Main implements Callable<Integer> {
     }
   }
 
-  private void checkPublication(Path directory) {
-    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
-      throw new ParameterException(
-          spec.commandLine(), "--publish " + directory + ": not a writable directory");
-    }
-    List<String> overrides = Conditions.overrides(options, System.getenv());
-    if (!overrides.isEmpty() && !options.quick) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--publish measures the shipped defaults: run it without "
-              + String.join(", ", overrides));
-    }
-  }
-
   private List<RowSpec> chosen() {
     List<RowSpec> all = Rows.all();
     for (String name : options.rows) {
@@ -220,13 +195,7 @@ public final class Main implements Callable<Integer> {
       }
     }
     List<String> names = all.stream().map(RowSpec::name).toList();
-    // A publication may be interrupted, so it begins at the top of its table.
-    List<String> first =
-        options.publish == null ? List.of() : RowSet.PUBLISHED.rowNames().reversed();
-    return all.stream()
-        .filter(row -> isChosen(row, names))
-        .sorted(Comparator.comparingInt(row -> -first.indexOf(row.name())))
-        .toList();
+    return all.stream().filter(row -> isChosen(row, names)).toList();
   }
 
   private boolean isChosen(RowSpec row, List<String> names) {

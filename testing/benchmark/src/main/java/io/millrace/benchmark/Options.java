@@ -12,8 +12,6 @@ public final class Options {
   private static final int QUICK_RUNS = 2;
   private static final int MAX_WARM_UP_SECONDS = 150;
   private static final int CHECK_WARM_UP_SECONDS = 70;
-  private static final int PUBLISHED_WARM_UP_SECONDS = 90;
-  private static final int PUBLISHED_KAFKA_WARM_UP_SECONDS = 300;
 
   private static final int CHECKED_STARTS = 7;
 
@@ -59,7 +57,7 @@ public final class Options {
       paramLabel = "SECONDS",
       description =
           "Longest wait for JIT compilation to settle (default: 150; 70 for"
-              + " --check without a file; with --publish 90, and 300 for Kafka; one run with --quick).")
+              + " --check without a file; with --publish, each row has its own limit; one run with --quick).")
   @Nullable Integer maxWarmUp;
 
   @Option(
@@ -167,7 +165,7 @@ public final class Options {
       names = "--publish",
       paramLabel = "DIR",
       description =
-          "Also write the published rows to DIR/benchmark-results.md, .svg and .json, after each row. Without --rows, skips the complete rows of the same build and machine.")
+          "Run the published rows, in at most 25 minutes. After each, write DIR/benchmark-results.json, .md and .svg, and the table of a README.md in or above DIR. Without --rows, skips the complete rows of the same build and machine.")
   @Nullable Path publish;
 
   @Option(names = "--json", description = "As --format json.")
@@ -180,19 +178,11 @@ public final class Options {
     return runs != null ? runs : quick ? QUICK_RUNS : FULL_RUNS;
   }
 
-  /// A start is short, and varies by as much as a check tolerates. A rolling restart takes minutes.
+  /// A start is short, and varies by as much as a check tolerates.
   int runs(String row) {
-    if (runs == null && publish != null && row.startsWith("rolling-restart")) {
-      return 1;
-    }
     return checksRelease() && runs == null && !quick && row.endsWith("start")
         ? CHECKED_STARTS
         : runs();
-  }
-
-  /// The limit of a row's runs, including those that do not count.
-  int maxRounds(int wanted) {
-    return (publish == null ? 2 : 3) * wanted;
   }
 
   /// Whether `--rows` selects this row. A row's full name is not taken as a prefix.
@@ -210,14 +200,11 @@ public final class Options {
     return check != null && check.toString().isEmpty();
   }
 
-  int maxWarmUpSeconds(boolean isKafka) {
+  int maxWarmUpSeconds() {
     if (maxWarmUp != null || quick) {
       return maxWarmUp != null ? maxWarmUp : 0;
     }
-    if (publish == null) {
-      return checksRelease() ? CHECK_WARM_UP_SECONDS : MAX_WARM_UP_SECONDS;
-    }
-    return isKafka ? PUBLISHED_KAFKA_WARM_UP_SECONDS : PUBLISHED_WARM_UP_SECONDS;
+    return checksRelease() ? CHECK_WARM_UP_SECONDS : MAX_WARM_UP_SECONDS;
   }
 
   Format format() {

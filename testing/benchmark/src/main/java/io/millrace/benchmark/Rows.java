@@ -135,7 +135,7 @@ public final class Rows {
         beside("mixed-flood", "6 producers at full speed", 2, 2, Neighbours::unpacedWriters),
         row("neighbours", Neighbour.beside(small(DEPTH), Neighbours.busyThreads(15)), BY_NAME)
             .titled("as small-5, beside 15 busy threads"),
-        row("fan-out", BatchLoad.paced(BULK, 50, 1, 100)::unsaturated, BY_NAME)
+        row("fan-out", BatchLoad.paced(BULK, 50, 1, 100), BY_NAME)
             .titled(
                 "100 consumers at the end of one topic, which gets 50 batches of 64 KiB a second"),
         row("connections", BatchLoad.paced(SMALL, 5_000, 5_000, 1), BY_NAME)

@@ -24,16 +24,6 @@ class OptionsTest {
   }
 
   @Test
-  void aPublicationGivesKafkaMoreTimeAndRepeatsMoreRuns() {
-    Options publishing = options("--publish", "dir");
-
-    assertThat(publishing.maxWarmUpSeconds(true)).isGreaterThan(publishing.maxWarmUpSeconds(false));
-    assertThat(options("--publish", "dir", "--max-warm-up", "7").maxWarmUpSeconds(true))
-        .isEqualTo(7);
-    assertThat(publishing.maxRounds(publishing.runs("rolling-restart-production"))).isEqualTo(3);
-  }
-
-  @Test
   void theFullNameOfARowIsNoPrefix() {
     List<String> all = List.of("checkout", "checkout-each", "small-1", "small-5");
     Options options = options("--rows", "checkout,small");

@@ -4,14 +4,11 @@ import io.millrace.benchmark.load.BatchClients;
 import io.millrace.benchmark.load.Limit;
 import io.millrace.benchmark.load.Outcome;
 import io.millrace.benchmark.load.Topic;
-import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Figures;
 import io.millrace.benchmark.row.Load;
 import io.millrace.benchmark.row.LoadRunner;
-import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
-import io.millrace.benchmark.row.Unsaturated;
 import io.millrace.benchmark.wire.Payload;
 import java.io.IOException;
 import java.util.Map;
@@ -42,21 +39,6 @@ public record BatchLoad(
 
   public static BatchLoad paced(Payload payload, double rate, int producers, int consumers) {
     return new BatchLoad(payload, producers, 0, rate, consumers, PARTITIONS, Map.of());
-  }
-
-  /// An open loop with consumers, which also reports Kafka's [Unsaturated] latency.
-  public Runner unsaturated(Trial trial) {
-    return trial.isKafka()
-        ? Runner.of(
-            this::warmUp, run -> Unsaturated.forKafka(run, rate, lower -> measureAt(run, lower)))
-        : this;
-  }
-
-  private Measurement measureAt(Trial run, double lower) throws IOException {
-    run.settle();
-    try (Trial step = run.nested()) {
-      return new BatchLoad(payload, producers, 0, lower, consumers, partitions, settings).run(step);
-    }
   }
 
   @Override

@@ -1,20 +1,22 @@
 package io.millrace.benchmark.batch;
 
 import io.millrace.benchmark.load.Limit;
+import io.millrace.benchmark.load.Outcome;
+import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Figures;
 import io.millrace.benchmark.row.Load;
+import io.millrace.benchmark.row.PacedLoad;
 import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
-import io.millrace.benchmark.row.Unsaturated;
 import io.millrace.benchmark.wire.Payload;
 import java.io.IOException;
 
 /// A million records per second to a consumer: the figures at 100 B, and the largest size that is
-/// sustained. The search takes at most four further steps, and a publication omits it.
+/// sustained. The search takes at most four further steps.
 public final class Million implements Runner {
-  private static final int RATE = 1_000_000;
+  public static final int RATE = 1_000_000;
   private static final int BATCH_RECORDS = 1_000;
   private static final int FIRST_BYTES = 100;
   private static final int MAX_BYTES = 1_000;
@@ -39,8 +41,29 @@ public final class Million implements Runner {
 
   @Override
   public Measurement run(Trial run) throws IOException {
-    Measurement first = Unsaturated.forKafka(run, RATE, rate -> step(run, FIRST_BYTES, rate));
-    return run.isPublished() ? first : search(first, bytes -> step(run, bytes, RATE));
+    return search(step(run, FIRST_BYTES), bytes -> step(run, bytes));
+  }
+
+  /// Records of 100 B at any rate. The device's bytes include those that a final sync writes, so
+  /// that brokers which do not sync can be compared.
+  public static PacedLoad paced(Trial trial) {
+    return (rate, seconds) -> {
+      try (Trial step = trial.nested()) {
+        Load load = open(step, FIRST_BYTES, rate);
+        step.settle();
+        Meter device = step.meter();
+        Meter meter = step.meter();
+        Outcome done = load.step().apply(Limit.seconds(seconds));
+        Measurement measured = Figures.PACED.measure(meter.stop(), done);
+        step.settle();
+        double ratio = device.stop().disk().bytes() / done.bytes() / step.cluster().size();
+        return load.check()
+            .apply(
+                Double.isNaN(ratio)
+                    ? measured
+                    : measured.with(Metric.DEVICE_BYTES_PER_REPLICA_BYTE, ratio));
+      }
+    };
   }
 
   private static Load open(Trial run, int recordBytes, double rate) throws IOException {
@@ -48,10 +71,10 @@ public final class Million implements Runner {
     return BatchLoad.paced(batch, rate / BATCH_RECORDS, BatchLoad.PARTITIONS, 1).open(run);
   }
 
-  private static Measurement step(Trial run, int recordBytes, double rate) throws IOException {
+  private static Measurement step(Trial run, int recordBytes) throws IOException {
     run.settle();
     try (Trial step = run.nested()) {
-      Load load = open(step, recordBytes, rate);
+      Load load = open(step, recordBytes, RATE);
       // In a full run, as long as the interval of Millrace's flushes.
       Limit limit = Limit.seconds(2 * run.scale().seconds());
       Figures figures = recordBytes == FIRST_BYTES ? load.figures() : Figures.APPLICATION;

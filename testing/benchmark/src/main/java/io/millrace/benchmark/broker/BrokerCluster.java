@@ -47,6 +47,13 @@ public final class BrokerCluster implements AutoCloseable {
     }
   }
 
+  /// Waits until deleted partitions are gone from the disk.
+  public void awaitDeletions() throws IOException {
+    for (BrokerUnderTest node : nodes) {
+      node.awaitDeletions();
+    }
+  }
+
   /// Frees the disk space of a closed cluster.
   public void deleteData() throws IOException {
     for (BrokerUnderTest node : nodes) {

@@ -8,6 +8,7 @@ import io.millrace.toolkit.process.BackgroundProcess;
 import io.millrace.toolkit.process.Launcher;
 import io.millrace.toolkit.process.OsProcess;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -212,11 +213,18 @@ public final class BrokerUnderTest implements AutoCloseable {
   /// that one run does not pay for another. A broker that does not run deletes nothing: have it
   /// settle before it is stopped.
   public void settle() throws IOException {
+    awaitDeletions();
+    Command.run(List.of("sync", "-f", "."), node.dir());
+  }
+
+  void awaitDeletions() throws IOException {
     long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
     while (isRunning() && deletes() && System.nanoTime() < deadline) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SETTLE_POLL_MS));
+      if (Thread.currentThread().isInterrupted()) {
+        throw new InterruptedIOException();
+      }
     }
-    Command.run(List.of("sync", "-f", "."), node.dir());
   }
 
   /// Has the kernel forget the segments of a topic, as far as they are written back.

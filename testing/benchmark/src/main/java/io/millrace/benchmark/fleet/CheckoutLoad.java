@@ -9,35 +9,33 @@ import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Figures;
+import io.millrace.benchmark.row.PacedLoad;
 import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
-import io.millrace.benchmark.row.Unsaturated;
 import io.millrace.toolkit.load.LoadRun;
 import io.millrace.toolkit.load.Step;
 import io.millrace.toolkit.load.client.LoadShape;
 import io.millrace.toolkit.load.client.Verdict;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 
 /// The clients of `millrace load --checkout`. All runs of a broker share them and their topics. A
 /// request is one transaction, and a record is one order.
-public final class CheckoutLoad {
+public final class CheckoutLoad implements PacedLoad {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Figures FIGURES =
       Figures.LATENCY
           .and(Metric.RECORDS_PER_SECOND, Metric.REQUESTS_PER_SECOND, Metric.CPU_PERCENT)
           .and(Metric.CPU_MICROS_PER_RECORD, Metric.CPU_MICROS_PER_REQUEST, Metric.IDLE_CORES);
 
+  private final Trial trial;
   private final LoadRun generator;
   private final LoadShape shape;
   private final int rate;
   private int kills;
 
-  /// 0 before the first kill.
-  private double killRate;
-
   public CheckoutLoad(Trial trial, LoadShape shape, int rate) {
+    this.trial = trial;
     this.shape = shape;
     this.rate = rate;
     generator =
@@ -47,32 +45,21 @@ public final class CheckoutLoad {
   }
 
   public Runner steady() {
-    return Runner.of(this::measure, this::measureUnsaturated);
+    return this::measure;
   }
 
-  /// Kills one node per run, as the orders begin. The longest latency is the gap. Kafka gets a rate
-  /// that it can carry, and is not killed until one is found.
+  /// Kills one node per run, as the orders begin. The longest latency is the gap.
   public Runner throughKill() {
     return Runner.of(
         this::measure,
         run -> {
-          if (killRate == 0 && run.isKafka()) {
-            Measurement search = measureUnsaturated(run);
-            if (!(search.values().get(Metric.UNSATURATED_RECORDS_PER_SECOND)
-                instanceof Double carried)) {
-              return search;
-            }
-            killRate = carried;
-          } else if (killRate == 0) {
-            killRate = rate;
-          }
           BrokerUnderTest node = run.cluster().node(kills++ % run.cluster().size() + 1);
           run.onClose(() -> run.admin().topic(generator.topic()).awaitInSync());
           run.onClose(node::ensureRunning);
           var otherWork = new OtherWork();
           Step step =
               generator.run(
-                  killRate,
+                  rate,
                   seconds(run),
                   () -> {
                     if (node.isRunning()) {
@@ -87,29 +74,22 @@ public final class CheckoutLoad {
                   Metric.P99_MS,
                   step.p99Ms(),
                   Metric.RECORDS_PER_SECOND,
-                  killRate);
+                  (double) rate);
           return new Measurement(values, otherWork.share(), account());
         });
   }
 
-  /// Workers with a commit interval run as many transactions at any rate.
-  private Measurement measureUnsaturated(Trial run) throws IOException {
-    Unsaturated.Probe probe = at -> measure(run, at);
-    return shape.commitIntervalMs() > 0
-        ? Unsaturated.withoutBacklogForKafka(run, rate, probe)
-        : Unsaturated.forKafka(run, rate, probe);
-  }
-
   Measurement measure(Trial run) {
-    return measure(run, rate);
+    return measure(rate, seconds(run));
   }
 
-  private Measurement measure(Trial run, double ordersPerSecond) {
+  @Override
+  public Measurement measure(double ordersPerSecond, double seconds) {
     long commitsBefore = generator.commit();
-    Meter meter = run.meter();
-    Step step = generator.run(ordersPerSecond, seconds(run));
+    Meter meter = trial.meter();
+    Step step = generator.run(ordersPerSecond, seconds);
     Usage usage = meter.stop();
-    run.note(step.description());
+    trial.note(step.description());
     var outcome =
         new Outcome(
             generator.commit() - commitsBefore,

@@ -9,9 +9,9 @@ import io.millrace.benchmark.proc.Usage;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Figures;
+import io.millrace.benchmark.row.PacedLoad;
 import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
-import io.millrace.benchmark.row.Unsaturated;
 import io.millrace.toolkit.load.LoadRun;
 import io.millrace.toolkit.load.RateSearch;
 import io.millrace.toolkit.load.Step;
@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.function.DoublePredicate;
 
 /// The clients of `millrace load`. All runs of a broker share them and their topic.
-public final class FleetLoad implements SteadyLoad {
+public final class FleetLoad implements SteadyLoad, PacedLoad {
   public static final int RATE = 2_000;
   private static final double LOW_RATE = 500;
   private static final RateSearch SEARCH = new RateSearch(10, 250, 10_000_000);
@@ -45,11 +45,16 @@ public final class FleetLoad implements SteadyLoad {
 
   /// Creates a topic and connects all clients.
   public FleetLoad(Trial trial, LoadShape shape, int replicas) {
+    this(trial, shape, replicas, Map.of());
+  }
+
+  /// @param settings of the topic
+  public FleetLoad(Trial trial, LoadShape shape, int replicas, Map<String, String> settings) {
     this.trial = trial;
     this.shape = shape;
     generator =
         trial.own(new LoadRun(trial.client().settings(), shape, trial.row() + "-", TIMEOUT));
-    generator.createTopic(replicas, Map.of());
+    generator.createTopic(replicas, settings);
     generator.connect(LoadRun.defaultThreads());
     // Otherwise the first collections would copy all connections during a measurement.
     System.gc();
@@ -57,17 +62,12 @@ public final class FleetLoad implements SteadyLoad {
 
   /// Measures CPU and latency at a fixed rate.
   public Runner paced(double rate) {
-    return Runner.of(
-        _ -> measure(rate, seconds() / 2), _ -> measure(rate, seconds()).noting(check()));
+    return Runner.of(_ -> measure(rate, seconds() / 2), _ -> measure(rate, seconds()));
   }
 
   /// Also measures the latency at a low rate, and the highest rate with a p99 below 10 ms.
   public Runner searching() {
-    return Runner.of(
-        paced(RATE)::warmUp,
-        run ->
-            search(Unsaturated.forKafka(run, RATE, rate -> measure(rate, seconds())))
-                .noting(check()));
+    return Runner.of(paced(RATE)::warmUp, _ -> search(measure(RATE, seconds())).noting(check()));
   }
 
   /// In a full run, as long as the interval of Millrace's flushes.
@@ -75,12 +75,13 @@ public final class FleetLoad implements SteadyLoad {
     return 2 * trial.scale().seconds();
   }
 
-  Measurement measure(double rate, double seconds) {
+  @Override
+  public Measurement measure(double rate, double seconds) {
     Meter meter = trial.meter();
     Step step = generator.run(rate, seconds);
     Usage usage = meter.stop();
     trial.note(step.description());
-    return FIGURES.measure(usage, outcome(step)).noting(step.description());
+    return FIGURES.measure(usage, outcome(step)).noting(step.description()).noting(check());
   }
 
   public Outcome send(double rate, double seconds) {
@@ -94,9 +95,6 @@ public final class FleetLoad implements SteadyLoad {
   }
 
   private Measurement search(Measurement fixed) {
-    if (trial.isColdKafka(fixed)) {
-      return fixed;
-    }
     var otherWork = new OtherWork();
     double lowMs = measure(LOW_RATE, seconds() / 2).value(Metric.P99_MS);
     double lower = lowMs < SEARCH.targetMs() ? RATE / 2.0 : SEARCH.minRate();

@@ -10,11 +10,13 @@ import io.millrace.benchmark.load.Outcome;
 import io.millrace.benchmark.load.SteadyLoad;
 import io.millrace.benchmark.load.Topic;
 import io.millrace.benchmark.load.Waits;
+import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Figures;
 import io.millrace.benchmark.row.Load;
 import io.millrace.benchmark.row.Nodes;
+import io.millrace.benchmark.row.PacedLoad;
 import io.millrace.benchmark.row.Trial;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,12 +26,13 @@ import org.HdrHistogram.Histogram;
 
 /// The topic and clients of a [KeyedLoad]. They last for all runs on a cluster, because new
 /// partitions and connections would restart JIT compilation.
-public final class KeyedClients implements SteadyLoad {
+public final class KeyedClients implements SteadyLoad, PacedLoad {
   private static final int BATCH_HEADER_BYTES = 61;
 
   /// The key, lengths, deltas and attributes of a record.
   private static final int RECORD_OVERHEAD_BYTES = Long.BYTES + 9;
 
+  private final Trial trial;
   private final Topic topic;
   private final KeyedLoad load;
   private final Limit limit;
@@ -38,6 +41,7 @@ public final class KeyedClients implements SteadyLoad {
   private final Histogram runMicros = new Histogram(3);
 
   public KeyedClients(Trial trial, KeyedLoad load) {
+    this.trial = trial;
     this.load = load;
     topic = trial.topic(load.partitions());
     limit = Limit.seconds(2 * trial.scale().seconds());
@@ -62,6 +66,13 @@ public final class KeyedClients implements SteadyLoad {
         part -> send(rate, part),
         load.clients() == Nodes.LARGE_CORES ? figures.and(Metric.BUSIEST_LOOP) : figures,
         this::withBatchSizes);
+  }
+
+  @Override
+  public Measurement measure(double rate, double seconds) {
+    Meter meter = trial.meter();
+    Outcome done = send(rate, Limit.seconds(seconds));
+    return Figures.PACED.measure(meter.stop(), done).noting(awaitAll());
   }
 
   /// Waits until every group has read every record.

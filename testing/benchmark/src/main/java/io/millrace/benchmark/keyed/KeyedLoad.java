@@ -6,9 +6,7 @@ import io.millrace.benchmark.row.Load;
 import io.millrace.benchmark.row.LoadRunner;
 import io.millrace.benchmark.row.Nodes;
 import io.millrace.benchmark.row.Row;
-import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
-import io.millrace.benchmark.row.Unsaturated;
 import java.io.IOException;
 import java.util.Locale;
 
@@ -41,20 +39,6 @@ public record KeyedLoad(int rate, int recordBytes, int partitions, int groups, i
   public Measurement cold(Trial run) throws IOException {
     Load load = new KeyedClients(run.start(Nodes.TLS), this).at(rate);
     return load.check().apply(load.measure(run));
-  }
-
-  /// Also reports the [Unsaturated] latency of every broker.
-  public Runner unsaturated(Trial trial) {
-    var connected = new KeyedClients(trial, this);
-    LoadRunner full = connected.at(rate)::warmed;
-    return Runner.of(
-        full::warmUp,
-        run -> {
-          Measurement first = full.run(run);
-          return run.isColdKafka(first)
-              ? first
-              : Unsaturated.add(first, rate, lower -> connected.at(lower).measure(run));
-        });
   }
 
   public String description() {

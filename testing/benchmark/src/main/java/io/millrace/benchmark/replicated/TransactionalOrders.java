@@ -6,6 +6,7 @@ import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Figures;
+import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -55,7 +56,14 @@ public final class TransactionalOrders {
   public static Measurement small(Trial run) {
     var orders = new TransactionalOrders(run);
     orders.commitSmall(run.scale().warmSeconds());
-    return orders.measure(run, () -> orders.commitSmall(run.scale().seconds()));
+    return orders.measure(
+        new Meter(run::pids, true), () -> orders.commitSmall(run.scale().seconds()));
+  }
+
+  /// As [#small], without the allocation, whose measurement takes seconds.
+  public static Runner latency(Trial trial) {
+    var orders = new TransactionalOrders(trial);
+    return run -> orders.measure(run.meter(), () -> orders.commitSmall(run.scale().seconds()));
   }
 
   public static Measurement pipeline(Trial run) {
@@ -64,11 +72,10 @@ public final class TransactionalOrders {
     long count = (long) (run.scale().seconds() * PIPELINE_ORDERS_PER_SECOND);
     orders.fillInput(input, count);
     orders.copyUntil(1); // The first transaction also finds the coordinators.
-    return orders.measure(run, () -> orders.copyUntil(count));
+    return orders.measure(new Meter(run::pids, true), () -> orders.copyUntil(count));
   }
 
-  private Measurement measure(Trial run, Supplier<Outcome> load) {
-    var meter = new Meter(run::pids, true);
+  private Measurement measure(Meter meter, Supplier<Outcome> load) {
     Outcome outcome = load.get();
     Measurement measured =
         Figures.REQUESTS.and(Metric.RECORDS_PER_SECOND).measure(meter.stop(), outcome);
@@ -112,6 +119,7 @@ public final class TransactionalOrders {
 
   private void verifyOutput() {
     assign(output);
+    consumer.seekToBeginning(consumer.assignment());
     BitSet seen = new BitSet();
     while (seen.nextClearBit(0) < written) {
       for (ConsumerRecord<byte[], byte[]> order : poll()) {

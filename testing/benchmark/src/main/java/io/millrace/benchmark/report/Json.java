@@ -2,16 +2,11 @@ package io.millrace.benchmark.report;
 
 import static io.millrace.metadata.json.PlainJson.JSON;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.admin.plot.TimePlot;
 import java.util.Arrays;
-import java.util.EnumMap;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /// The report as one line of JSON, single runs included.
 public final class Json {
@@ -62,47 +57,6 @@ public final class Json {
     }
     ArrayNode failures = node.putArray("failures");
     log.failures().forEach(failures::add);
-  }
-
-  /// The inverse of [#of], for the given brokers. Each run gets the mean costs by thread.
-  static Report.Row readRow(JsonNode row, List<String> brokers, double noiseLimit) {
-    return new Report.Row(
-        row.path("name").asText(),
-        row.path("title").asText(),
-        brokers.stream().map(name -> readLog(row.path("brokers").path(name), noiseLimit)).toList(),
-        row.has("floor") ? readLog(row.path("floor"), noiseLimit) : null);
-  }
-
-  private static RunLog readLog(JsonNode node, double noiseLimit) {
-    var log = new RunLog(noiseLimit);
-    node.path("failures").forEach(failure -> log.fail(failure.asText()));
-    Map<String, Double> threads = new HashMap<>();
-    node.path("cpu_seconds_per_gb_by_thread")
-        .properties()
-        .forEach(it -> threads.put(it.getKey(), it.getValue().asDouble()));
-    for (JsonNode run : node.path("runs")) {
-      Map<Metric, Double> values = new EnumMap<>(Metric.class);
-      for (Metric metric : Metric.values()) {
-        if (run.has(key(metric))) {
-          values.put(metric, run.path(key(metric)).asDouble());
-        }
-      }
-      double[] p99Ms =
-          run.path("p99_ms_by_second")
-              .valueStream()
-              .mapToDouble(it -> it.isNull() ? Double.NaN : it.asDouble())
-              .toArray();
-      var marks =
-          run.path("events")
-              .valueStream()
-              .map(it -> JSON.convertValue(it, TimePlot.Mark.class))
-              .toList();
-      TimePlot plot = p99Ms.length == 0 ? null : new TimePlot("p99", "ms", true, 1, p99Ms, marks);
-      log.add(
-          new Measurement(
-              values, run.path("foreign").asDouble(), run.path("checked").asText(), threads, plot));
-    }
-    return log;
   }
 
   private static String key(Metric metric) {

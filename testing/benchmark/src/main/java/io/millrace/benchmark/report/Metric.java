@@ -38,8 +38,6 @@ public enum Metric {
   CALM_P99_MS("latency p99 without them", "ms", 3),
   P999_MS("latency p99.9", "ms", 3),
   LOW_RATE_P99_MS("latency p99 at 500 records/s", "ms", 3),
-  UNSATURATED_RECORDS_PER_SECOND("records, unsaturated", "1/s", 0),
-  UNSATURATED_P99_MS("latency p99, unsaturated", "ms", 3),
   P99_DRIFT("latency p99, last sixth", "/ first sixth", 2),
   UNDISTURBED_P99_MS("one-second p99 before", "ms", 1),
   WORST_P99_MS("worst one-second p99", "ms", 1),
@@ -56,11 +54,13 @@ public enum Metric {
   SYNCS_PER_SECOND("syncs", "/s", 0),
   DEVICE_BYTES_PER_RECORD("written to the device", "B/record", 0),
   DEVICE_BYTES_PER_BYTE("written to the device", "B/B of payload", 2),
+  DEVICE_BYTES_PER_REPLICA_BYTE("written to the device", "B/B of a replica", 2),
   ALLOCATED_PER_REQUEST("heap allocated", "B/request", 0),
   ADDED_MB("memory for them (RSS)", "MB", 0),
   RSS_MB("memory (RSS)", "MB", 0),
   ORDINARY_RSS_MB("with ordinary partitions (RSS)", "MB", 0),
   PEAK_RSS_MB("peak memory (RSS)", "MB", 0),
+  WAITING_CPU_PERCENT("CPU of the brokers that wait for their turn", "% of a core", 0),
   CLIENT_CPU_PERCENT("client CPU", "% of a core", 0);
 
   private static final int MEDIAN = 50;

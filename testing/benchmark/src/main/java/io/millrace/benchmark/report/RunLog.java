@@ -14,7 +14,7 @@ import java.util.stream.DoubleStream;
 public final class RunLog {
   private static final int MEDIAN = 50;
 
-  final double noiseLimit;
+  private final double noiseLimit;
   private final List<Measurement> runs = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
 
@@ -125,7 +125,7 @@ public final class RunLog {
     return ratios.build().sorted().toArray();
   }
 
-  private static OptionalDouble median(double[] sorted) {
+  public static OptionalDouble median(double[] sorted) {
     int middle = sorted.length / 2;
     return OptionalDouble.of(
         sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2);

@@ -8,6 +8,7 @@ import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Trial;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,14 +23,17 @@ final class RestartRun {
 
   private final Trial run;
   private final SteadyLoad load;
+  private final List<Integer> ids;
   private final int calmSeconds;
   private final LatencySeries series;
   private @Nullable Future<Restarts.Log> restarts;
 
-  RestartRun(Trial run, SteadyLoad load, int calmSeconds) {
+  /// @param ids the nodes to restart
+  RestartRun(Trial run, SteadyLoad load, List<Integer> ids) {
     this.run = run;
     this.load = load;
-    this.calmSeconds = calmSeconds;
+    this.ids = ids;
+    calmSeconds = (int) Math.ceil(2 * run.scale().seconds());
     series = new LatencySeries(calmSeconds);
   }
 
@@ -78,6 +82,7 @@ final class RestartRun {
           operator.submit(
               new Restarts(
                   run.cluster(),
+                  ids,
                   run.admin().topic(load.topic()),
                   Duration.ofSeconds(calmSeconds),
                   run.isKafka(),

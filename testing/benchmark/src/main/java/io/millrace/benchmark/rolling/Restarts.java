@@ -10,11 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/// Restarts each node as an operator does, and waits until it leads its partitions again.
+/// Restarts nodes in turn as an operator does, and waits until it leads its partitions again.
 ///
 /// @param calm the wait before the first stop, and before each election
 /// @param elects for Kafka, which would return the leaderships only after up to five minutes
-record Restarts(BrokerCluster cluster, Topic topic, Duration calm, boolean elects, long originNanos)
+record Restarts(
+    BrokerCluster cluster,
+    List<Integer> ids,
+    Topic topic,
+    Duration calm,
+    boolean elects,
+    long originNanos)
     implements Callable<Restarts.Log> {
   /// Describing all partitions more often would add to the load.
   private static final Duration POLL = Duration.ofMillis(250);
@@ -35,7 +41,7 @@ record Restarts(BrokerCluster cluster, Topic topic, Duration calm, boolean elect
 
     topic.awaitInSync(POLL);
     Waits.sleep(calm.minusNanos(System.nanoTime() - originNanos));
-    for (int id = 1; id <= cluster.size(); id++) {
+    for (int id : ids) {
       marks.add(new TimePlot.Mark(second(), "node " + id + " stops"));
       cluster.restart(id);
       topic.cluster().awaitNodes(cluster.size());
@@ -49,7 +55,7 @@ record Restarts(BrokerCluster cluster, Topic topic, Duration calm, boolean elect
       }
       topic.awaitPreferredLeaders(POLL.multipliedBy(4));
       marks.add(new TimePlot.Mark(second(), "node " + id + " leads"));
-      if (id < cluster.size()) {
+      if (id != ids.getLast()) {
         // So that the plot separates an election from the next stop.
         Waits.sleep(calm.dividedBy(5));
       }

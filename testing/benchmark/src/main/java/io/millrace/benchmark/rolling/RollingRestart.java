@@ -8,6 +8,8 @@ import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.Figures;
 import io.millrace.benchmark.row.Runner;
 import io.millrace.benchmark.row.Trial;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /// Measures the p99 of a rolling restart, that of its worst second, and the time until latency has
 /// settled.
@@ -34,16 +36,20 @@ public record RollingRestart(SteadyLoad load, double maxRate) implements Runner 
     double rate = maxRate;
     Usage usage = probe(run, rate);
     Measurement before = Figures.of(Metric.JIT_PERCENT).measure(usage);
-    if (run.isColdKafka(before)) {
-      return before;
-    }
     for (int i = 0; run.isKafka() && i < MAX_HALVINGS && idleCores(usage) < IDLE_CORES; i++) {
       rate /= 2;
       usage = probe(run, rate);
     }
-    return new RestartRun(run, load, (int) Math.ceil(2 * run.scale().seconds()))
+    return new RestartRun(
+            run, load, IntStream.rangeClosed(1, run.cluster().size()).boxed().toList())
         .measure(rate)
         .with(Metric.JIT_PERCENT, before.value(Metric.JIT_PERCENT));
+  }
+
+  /// Restarts only a node that is not the active controller, at the same rate on any broker.
+  public static Measurement ofOneNode(Trial run, SteadyLoad load, double rate) {
+    int id = run.admin().quorum().leaderId() % run.cluster().size() + 1;
+    return new RestartRun(run, load, List.of(id)).measure(rate);
   }
 
   /// JIT compilation counts as idle time: a lower rate would not end it.

@@ -28,6 +28,7 @@ public record Figures(Set<Metric> metrics) {
       LATENCY
           .and(Metric.RECORDS_PER_SECOND, Metric.CPU_SECONDS_PER_GB)
           .and(Metric.CPU_PERCENT, Metric.IDLE_CORES);
+  public static final Figures PACED = APPLICATION.and(Metric.CPU_MICROS_PER_RECORD);
   public static final Figures DURATION = of(Metric.SECONDS, Metric.CPU_SECONDS, Metric.PEAK_RSS_MB);
   public static final Figures IDLE = of(Metric.RSS_MB, Metric.CPU_PERCENT);
 

@@ -29,6 +29,17 @@ public interface Nodes {
     return trial -> new FaultyDisk(trial.product()).install(form(trial));
   }
 
+  /// Each node gets a disk of its own, on which a sync takes this long.
+  default Nodes withSlowDisks(int syncMs, int operationsPerSecond) {
+    return trial -> {
+      BrokerCluster cluster = form(trial);
+      for (int id = 1; id <= cluster.size(); id++) {
+        new FaultyDisk(cluster.node(id)).emulate(syncMs, operationsPerSecond);
+      }
+      return cluster;
+    };
+  }
+
   /// They size their thread pools for [#LARGE_CORES].
   default Nodes large() {
     return trial -> {

@@ -36,9 +36,9 @@ public record RowSpec(
     return new RowSpec(name, name, runner, Set.of(traits), Integer.MAX_VALUE, null);
   }
 
-  /// Starts the row's nodes first, unless the trial has those of an earlier row.
+  /// Starts the row's nodes first.
   public Runner prepare(Trial trial) throws IOException {
-    return runner.prepare(nodes == null || trial.hasCluster() ? trial : trial.start(nodes));
+    return runner.prepare(nodes == null ? trial : trial.start(nodes));
   }
 
   public RowSpec on(Nodes cluster) {

@@ -28,11 +28,27 @@ public record Scale(
   private static final long MIB = 1 << 20;
   private static final long GB = 1_000_000_000;
 
-  /// What the published table is made with.
+  /// The default.
   public static final Scale FULL =
       new Scale(5, 1, 2048 * MIB, 4, 10, 20, 3600, 2000, 10_000, 10 * GB, 10_000_000);
 
   /// A look, in a minute or two.
   public static final Scale QUICK =
       new Scale(2, 0.5, 384 * MIB, 1.5, 3, 3, 60, 500, 1_000, 128 * MIB, 1_000_000);
+
+  /// The same with runs of another length.
+  public Scale withSeconds(double length) {
+    return new Scale(
+        length,
+        warmSeconds,
+        bulkBytes,
+        fetchSeconds,
+        calmSeconds,
+        idleSeconds,
+        steadySeconds,
+        partitions,
+        clusterPartitions,
+        restartBytes,
+        commits);
+  }
 }

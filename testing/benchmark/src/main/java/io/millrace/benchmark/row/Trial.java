@@ -10,8 +10,6 @@ import io.millrace.benchmark.load.Topic;
 import io.millrace.benchmark.load.Waits;
 import io.millrace.benchmark.proc.Meter;
 import io.millrace.benchmark.proc.Usage;
-import io.millrace.benchmark.report.Measurement;
-import io.millrace.benchmark.report.Metric;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -36,7 +34,6 @@ public final class Trial implements AutoCloseable {
   private final String row;
   private final BrokerUnderTest product;
   private final Scale scale;
-  private final boolean isPublished;
   private final Deque<AutoCloseable> owned = new ArrayDeque<>();
   private @Nullable BrokerCluster cluster;
   private @Nullable ClusterAdmin admin;
@@ -44,17 +41,16 @@ public final class Trial implements AutoCloseable {
   private boolean ownsNodes;
 
   /// @param product the shared broker, which is measured unless the row starts nodes of its kind
-  public Trial(String row, BrokerUnderTest product, Scale scale, boolean isPublished) {
+  public Trial(String row, BrokerUnderTest product, Scale scale) {
     this.row = row;
     this.product = product;
     this.scale = scale;
-    this.isPublished = isPublished;
     client = JavaClient.of(product.address());
   }
 
   /// A trial on the same nodes, which can be closed earlier.
   public Trial nested() {
-    Trial nested = own(new Trial(row, product, scale, isPublished));
+    Trial nested = own(new Trial(row, product, scale));
     nested.cluster = cluster;
     nested.client = client;
     nested.admin = admin;
@@ -110,25 +106,8 @@ public final class Trial implements AutoCloseable {
     return product.name().equals(KafkaBroker.NAME);
   }
 
-  public boolean isPublished() {
-    return isPublished;
-  }
-
-  /// Whether Kafka was still compiling in a run that is to be published. Such a run is repeated,
-  /// except in a quick look.
-  public boolean isColdKafka(Measurement run) {
-    return isPublished
-        && isKafka()
-        && !scale.equals(Scale.QUICK)
-        && run.values().getOrDefault(Metric.JIT_PERCENT, 0.0) > Measurement.WARM_JIT_PERCENT;
-  }
-
   public Scale scale() {
     return scale;
-  }
-
-  public boolean hasCluster() {
-    return cluster != null;
   }
 
   public BrokerCluster cluster() {

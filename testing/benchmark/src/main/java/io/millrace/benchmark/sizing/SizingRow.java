@@ -58,7 +58,7 @@ public final class SizingRow implements Runner {
       }
       running.nodes.close();
     }
-    var nodes = new Trial(trial.row(), trial.product(), trial.scale(), false);
+    var nodes = new Trial(trial.row(), trial.product(), trial.scale());
     shared.put(trial.product(), new Shared(nodes, load.tls));
     return measure(
         trial, nodes.start(load.tls ? Nodes.TLS : Nodes.THREE).cluster(), STEPS_WITH_WARM_UP);

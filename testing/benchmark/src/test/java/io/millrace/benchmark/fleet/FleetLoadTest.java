@@ -18,7 +18,7 @@ class FleetLoadTest {
   @Test
   void everyRecordOfTheFleetPassesThroughTheFloor(@TempDir Path directory) throws IOException {
     try (BrokerUnderTest floor = FloorBroker.prepare(directory);
-        var trial = new Trial("test", floor, Scale.QUICK, false)) {
+        var trial = new Trial("test", floor, Scale.QUICK)) {
       var fleet = new FleetLoad(trial.start(Nodes.THREE), new LoadShape(20, 12, 6, 1_000), 3);
       assertThat(fleet.measure(2_000, 0.25).value(Metric.RECORDS_PER_SECOND)).isPositive();
       assertThat(fleet.check()).endsWith(" 0 lost, 0 duplicated, 0 reordered, 0 corrupt");
@@ -29,7 +29,7 @@ class FleetLoadTest {
   void everyOrderOfTheCheckoutGetsOneInvoiceFromTheFloor(@TempDir Path directory)
       throws IOException {
     try (BrokerUnderTest floor = FloorBroker.prepare(directory);
-        var trial = new Trial("test", floor, Scale.QUICK, false)) {
+        var trial = new Trial("test", floor, Scale.QUICK)) {
       Trial run = trial.start(Nodes.THREE);
       var checkout = new CheckoutLoad(run, LoadShape.checkout(3, 6, 250, 20), 500);
       assertThat(checkout.measure(run).value(Metric.REQUESTS_PER_SECOND)).isPositive();

@@ -26,7 +26,7 @@ class FloorClusterTest {
   void eachNodeSyncsOncePerWriteOfAcksAll(
       String acks, String settings, int syncsPerWrite, @TempDir Path directory) throws Exception {
     try (BrokerUnderTest floor = FloorBroker.prepare(directory, settings + "\n");
-        var trial = new Trial("test", floor, Scale.QUICK, false)) {
+        var trial = new Trial("test", floor, Scale.QUICK)) {
       new FaultyDisk(floor).emulate(1, 3_000);
       Topic topic = trial.start(Nodes.THREE).topic(1);
       var producer = trial.client().with("enable.idempotence", false).with("acks", acks).producer();
@@ -43,7 +43,7 @@ class FloorClusterTest {
   @Test
   void aConsumerClosesWhileItsFetchWaits(@TempDir Path directory) throws IOException {
     try (BrokerUnderTest floor = FloorBroker.prepare(directory);
-        var trial = new Trial("test", floor, Scale.QUICK, false)) {
+        var trial = new Trial("test", floor, Scale.QUICK)) {
       Topic topic = trial.start(Nodes.TLS).topic(1);
       var consumer = trial.client().with("fetch.max.wait.ms", 10_000).consumer();
       consumer.assign(topic.all());

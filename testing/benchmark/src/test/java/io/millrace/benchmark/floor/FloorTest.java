@@ -20,7 +20,7 @@ class FloorTest {
   @Test
   void givesBackEveryBatchThatItHasAcknowledged(@TempDir Path directory) throws IOException {
     try (BrokerUnderTest floor = FloorBroker.prepare(directory);
-        var trial = new Trial("test", floor, Scale.QUICK, false)) {
+        var trial = new Trial("test", floor, Scale.QUICK)) {
       floor.start();
       var clients = trial.own(BatchClients.connect(trial.topic(2), Payload.BULK, 3, 2));
 

@@ -18,7 +18,7 @@ class KeyedClientsTest {
   @Test
   void eachGroupReadsEveryRecordFromTheFloorOverTls(@TempDir Path directory) throws IOException {
     try (BrokerUnderTest floor = FloorBroker.prepare(directory);
-        var trial = new Trial("test", floor, Scale.QUICK, false)) {
+        var trial = new Trial("test", floor, Scale.QUICK)) {
       var clients = new KeyedClients(trial.start(Nodes.TLS), new KeyedLoad(1_000, 1_000, 7, 2, 1));
       for (int records : List.of(200, 100)) {
         assertThat(clients.send(1_000, Limit.requests(records)).latencyMicros().getTotalCount())

@@ -31,7 +31,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.utils.Utils;
 
 /// One thread with a selector, and its share of the clients. Other threads reach them through
@@ -104,7 +106,16 @@ final class LoadLoop {
     this.batches = batches;
     maxProduceBytes = batches.maxBytes() + REQUEST_OVERHEAD;
     String clientId = String.valueOf(config.getOrDefault("client.id", "millrace-load"));
-    requests = new Requests(clientId, leaders.topic, leaders.topicId, batches.fetchBytes());
+    int fetchWaitMs =
+        (int)
+            ConfigDef.parseType(
+                ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG,
+                config.getOrDefault(
+                    ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG,
+                    ConsumerConfig.DEFAULT_FETCH_MAX_WAIT_MS),
+                ConfigDef.Type.INT);
+    requests =
+        new Requests(clientId, leaders.topic, leaders.topicId, batches.fetchBytes(), fetchWaitMs);
     int members = shape.groups() == 0 ? 0 : shape.members(0);
     out =
         ByteBuffer.allocateDirect(

@@ -25,11 +25,11 @@ public final class Requests {
   private static final short MAX_FETCH = 18;
 
   private static final int PRODUCE_TIMEOUT_MS = 30_000;
-  private static final int FETCH_WAIT_MS = 500;
   private static final int NONE = -1;
 
   private final Wire wire = new Wire();
   private final int fetchBytes;
+  private final int fetchWaitMs;
   private final String clientId;
   private final byte[] clientIdBytes;
   private final byte[] topicName;
@@ -37,12 +37,14 @@ public final class Requests {
   private int framePosition;
 
   /// @param topicId [Uuid#ZERO_UUID] if the cluster has no topic ids
-  public Requests(String clientId, String topicName, Uuid topicId, int fetchBytes) {
+  public Requests(
+      String clientId, String topicName, Uuid topicId, int fetchBytes, int fetchWaitMs) {
     this.clientId = clientId;
     this.clientIdBytes = clientId.getBytes(StandardCharsets.UTF_8);
     this.topicName = topicName.getBytes(StandardCharsets.UTF_8);
     this.topicId = topicId;
     this.fetchBytes = fetchBytes;
+    this.fetchWaitMs = fetchWaitMs;
   }
 
   /// The highest version that both sides know.
@@ -102,7 +104,7 @@ public final class Requests {
     if (version <= 14) {
       out.putInt(NONE); // replica id
     }
-    out.putInt(FETCH_WAIT_MS).putInt(1).putInt(fetchBytes).put((byte) 0); // read_uncommitted
+    out.putInt(fetchWaitMs).putInt(1).putInt(fetchBytes).put((byte) 0); // read_uncommitted
     if (version >= 7) {
       out.putInt(sessionId).putInt(sessionEpoch);
     }

@@ -38,7 +38,8 @@ class WireTest {
   private static final int VALUE_BYTES = 200;
 
   private final Batches batches = new Batches(BatchFormat.single(VALUE_BYTES), new Keys(0, 1));
-  private final Requests requests = new Requests("client", "topic", TOPIC_ID, Batches.FETCH_BYTES);
+  private final Requests requests =
+      new Requests("client", "topic", TOPIC_ID, Batches.FETCH_BYTES, 500);
   private final Responses responses = new Responses();
   private final ByteBuffer out = ByteBuffer.allocate(4_096);
   private final List<String> read = new ArrayList<>();
@@ -161,7 +162,7 @@ class WireTest {
 
     assertThat(requests.version(ApiKeys.PRODUCE, broker)).isEqualTo((short) 7);
     assertThat(requests.version(ApiKeys.FETCH, broker)).isEqualTo((short) 18);
-    assertThat(new Requests("", "topic", Uuid.ZERO_UUID, 1).version(ApiKeys.FETCH, broker))
+    assertThat(new Requests("", "topic", Uuid.ZERO_UUID, 1, 500).version(ApiKeys.FETCH, broker))
         .isEqualTo((short) 12);
     assertThatThrownBy(() -> requests.version(ApiKeys.INIT_PRODUCER_ID, broker))
         .hasMessageContaining("supports no version of InitProducerId");

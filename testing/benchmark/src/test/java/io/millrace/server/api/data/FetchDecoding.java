@@ -41,7 +41,7 @@ public class FetchDecoding implements FetchParams.Visitor {
 
   @Setup
   public void encode() {
-    var request = new Requests("bench", "topic", new Uuid(1, 2), 1 << 20);
+    var request = new Requests("bench", "topic", new Uuid(1, 2), 1 << 20, 500);
     ByteBuffer out = ByteBuffer.allocateDirect(8 * 1024);
     short version = ApiKeys.FETCH.latestVersion();
     request.beginFetch(out, version, 0, 7, 3, partitions);

@@ -1,4 +1,4 @@
-package io.millrace.benchmark.report;
+package io.millrace.benchmark.publish;
 
 import io.millrace.admin.plot.Html;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.millrace.benchmark;
+package io.millrace.benchmark.row;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

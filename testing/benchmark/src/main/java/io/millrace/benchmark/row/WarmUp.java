@@ -1,12 +1,10 @@
-package io.millrace.benchmark;
+package io.millrace.benchmark.row;
 
 import io.millrace.benchmark.broker.Command;
 import io.millrace.benchmark.proc.ProcStat;
 import io.millrace.benchmark.proc.ThreadCpu;
 import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
-import io.millrace.benchmark.row.Runner;
-import io.millrace.benchmark.row.Trial;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -16,7 +14,7 @@ import java.util.List;
 
 /// Decides when a broker is warm: after two consecutive runs in which its JIT compilers and those
 /// of the load generator were nearly idle. One run could fall between two bursts of compilation.
-final class WarmUp {
+public final class WarmUp {
   private static final int SETTLED_RUNS = 2;
   private static final double CLIENT_COMPILER_CORES = 0.05;
   private static final int COMPILER_NICE_STEPS = 10;
@@ -25,7 +23,7 @@ final class WarmUp {
   private double elapsedSeconds;
   private int settledRuns;
 
-  WarmUp(double maxSeconds) {
+  public WarmUp(double maxSeconds) {
     this.maxSeconds = maxSeconds;
   }
 
@@ -43,17 +41,13 @@ final class WarmUp {
     return settledRuns < SETTLED_RUNS && elapsedSeconds < maxSeconds;
   }
 
-  /// Runs the row at least once. In a publication the compilers have a higher priority meanwhile:
-  /// beside the many threads of a saturated broker, they would get only a fifth of the CPU.
-  void run(Runner runner, Trial trial) throws IOException {
-    if (!trial.isPublished()) {
-      repeat(runner, trial);
-      return;
-    }
+  /// As [#run], but the compilers have a higher priority meanwhile: beside the many threads of a
+  /// saturated broker, they would get only a fifth of the CPU.
+  public void runWithPriority(Runner runner, Trial trial) throws IOException {
     int nice = ProcStat.nice(Files.readString(Path.of("/proc/self/stat")));
     reniceCompilers(trial, nice - COMPILER_NICE_STEPS);
     try {
-      repeat(runner, trial);
+      run(runner, trial);
     } finally {
       reniceCompilers(trial, nice);
     }
@@ -72,7 +66,8 @@ final class WarmUp {
     }
   }
 
-  private void repeat(Runner runner, Trial trial) throws IOException {
+  /// Runs the row at least once.
+  public void run(Runner runner, Trial trial) throws IOException {
     var compiler = ManagementFactory.getCompilationMXBean();
     for (boolean more = true; more; ) {
       long startNanos = System.nanoTime();
