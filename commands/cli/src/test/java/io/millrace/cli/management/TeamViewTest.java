@@ -210,7 +210,7 @@ final class TeamViewTest {
   }
 
   @Test
-  void aTeamAndAUserWithTheAclsOfRelease08SeeWhatAnOperatorHasSentBack() throws Exception {
+  void aUserOfRelease08NeedsTheNewAclsAndThenSharesATeamsProgress() throws Exception {
     node.createTopic("org.a.mail", 1);
     node.createTopic("org.a.mail.dlq", 1);
     asAdmin("acl allow old all topic org.a.mail --prefix");
@@ -220,11 +220,16 @@ final class TeamViewTest {
     String send = "topic send-back org.a.mail.dlq --to org.a.mail --execute";
 
     node.produce("org.a.mail.dlq", 0, 2, Duration.ZERO);
+    ManagedNode.await(() ->
+        attempt("old", send).err().contains("transactional id org.a.mail.dlq.millrace-send-back"));
+    assertThat(records("org.a.mail")).isZero();
+    asAdmin("acl allow old read group org.a.mail.dlq.millrace-send-back --prefix");
+    asAdmin("acl allow old write transactional-id org.a.mail.dlq.millrace-send-back");
     ManagedNode.await(() -> attempt("old", send).status() == 0);
     node.produce("org.a.mail.dlq", 0, 3, Duration.ZERO);
-    asAdmin(send);
     as("ann", send);
     as("old", send);
+    asAdmin(send);
 
     assertThat(asAdmin("consume org.a.mail --from-beginning --exit-at-end --json").lines())
         .hasSize(5);

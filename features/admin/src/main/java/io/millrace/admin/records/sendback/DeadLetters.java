@@ -52,7 +52,7 @@ public record DeadLetters(
     return group(from());
   }
 
-  /// The same in release 0.8. Users may have ACLs for only one of the two names.
+  /// The group of release 0.8.
   String formerGroup() {
     return NAME + "." + from();
   }

@@ -80,7 +80,7 @@ public final class SendBack {
       SentLetters stored = SentLetters.read(clients.admin(), letters);
       plan.ranges().keySet().stream()
           .findFirst()
-          .ifPresent(it -> dropDeniedGroup(producer, stored.groups(), it));
+          .ifPresent(it -> checkFormerGroup(producer, stored, it));
       reader
           .offsets(plan.ranges().keySet(), OffsetSpec.earliest())
           .forEach((partition, start) -> stored.of(partition).onLogStart(start));
@@ -100,22 +100,10 @@ public final class SendBack {
   }
 
   private Producer<byte[], byte[]> startProducer() {
-    try {
-      return startProducer(letters.group());
-    } catch (KafkaException e) {
-      if (!(e instanceof TransactionalIdAuthorizationException
-          || e.getCause() instanceof TransactionalIdAuthorizationException)) {
-        throw e;
-      }
-      return startProducer(letters.formerGroup());
-    }
-  }
-
-  private Producer<byte[], byte[]> startProducer(String id) {
     Map<String, Object> settings =
         Map.of(
             "transactional.id",
-            id,
+            letters.group(),
             "max.request.size",
             1 << 30,
             "buffer.memory",
@@ -136,19 +124,22 @@ public final class SendBack {
     }
   }
 
-  /// A user may be allowed to describe both groups, but to commit to only one. An aborted commit
+  /// A user may be allowed to describe the former group, but not to commit to it. An aborted commit
   /// shows that before any record is written.
-  private void dropDeniedGroup(Producer<byte[], byte[]> producer, List<String> ids, int partition) {
-    var trial = Map.of(new TopicPartition(letters.from(), partition), new OffsetAndMetadata(0));
-    for (int i = 0; i < ids.size() && ids.size() > 1; i++) {
-      producer.beginTransaction();
-      try {
-        producer.sendOffsetsToTransaction(trial, groups.computeIfAbsent(ids.get(i), this::group));
-      } catch (GroupAuthorizationException _) {
-        ids.remove(i);
-      }
-      producer.abortTransaction();
+  private void checkFormerGroup(
+      Producer<byte[], byte[]> producer, SentLetters stored, int partition) {
+    if (!stored.writesFormerGroup()) {
+      return;
     }
+    var trial = Map.of(new TopicPartition(letters.from(), partition), new OffsetAndMetadata(0));
+    producer.beginTransaction();
+    try {
+      producer.sendOffsetsToTransaction(
+          trial, groups.computeIfAbsent(letters.formerGroup(), this::group));
+    } catch (GroupAuthorizationException _) {
+      stored.skipFormerGroup();
+    }
+    producer.abortTransaction();
   }
 
   /// The producer reports a refusal as the cause of a later failure.

@@ -18,8 +18,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 
 /// The stored progress of a dead-letter topic, which all queries share. [SentOffsets] has the
-/// format. It is kept under each of the two names for which the user has ACLs, so that a team and
-/// an operator see what the other has sent.
+/// format. It is also kept under the name of release 0.8, if the user has the ACL: a console of
+/// that release, during an upgrade or after a rollback, would otherwise send the letters again.
 final class SentLetters {
   private final DeadLetters letters;
   private final List<String> groups = new ArrayList<>();
@@ -76,22 +76,24 @@ final class SentLetters {
   }
 
   private void readGroups(Admin admin) throws ExecutionException, InterruptedException {
-    for (String group : List.of(letters.group(), letters.formerGroup())) {
-      try {
-        readGroup(admin, group);
-        groups.add(group);
-      } catch (ExecutionException e) {
-        if (!(e.getCause() instanceof GroupAuthorizationException)
-            || (groups.isEmpty() && group.equals(letters.formerGroup()))) {
-          throw e;
-        }
+    readGroup(admin, letters.group());
+    groups.add(letters.group());
+    try {
+      readGroup(admin, letters.formerGroup());
+      groups.add(letters.formerGroup());
+    } catch (ExecutionException e) {
+      if (!(e.getCause() instanceof GroupAuthorizationException)) {
+        throw e;
       }
     }
   }
 
-  /// The groups that [#add] writes to. The caller removes those that it may not write.
-  List<String> groups() {
-    return groups;
+  boolean writesFormerGroup() {
+    return groups.contains(letters.formerGroup());
+  }
+
+  void skipFormerGroup() {
+    groups.remove(letters.formerGroup());
   }
 
   private void readQueryGroup(Admin admin) throws ExecutionException, InterruptedException {
