@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// One broker in one published row, with real nodes and clients.
 final class Entrant implements Turns.Contestant {
   /// The share of a run's length for which a rate is offered in the search for the highest.
-  private static final double OVERLOAD_LENGTH = 0.6;
+  private static final double OVERLOAD_LENGTH = 0.5;
 
   private final PublishedRow row;
   private final Trial trial;

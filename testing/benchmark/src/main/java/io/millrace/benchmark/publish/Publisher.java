@@ -65,7 +65,6 @@ public final class Publisher {
 
   private RowResult run(PublishedRow row, Clusters clusters) {
     Instant now = Instant.now();
-    Instant end = settings.start.plus(LIMIT);
     planned = planned.plusSeconds(row.seconds());
     long available = Duration.between(now, planned).toSeconds();
     System.err.printf(
@@ -80,10 +79,11 @@ public final class Publisher {
                     row, new Trial(row.name(), it, scale), clusters, warmUpSeconds(row, it, share)))
             .toList();
     // A quick look is for checking that the rows work, also on a busy machine.
+    Instant rowEnd = now.plusSeconds((long) ROW_LIMIT * row.seconds());
     Instant deadline =
         settings.isQuick
-            ? end
-            : Collections.min(List.of(end, now.plusSeconds((long) ROW_LIMIT * row.seconds())));
+            ? now.plus(LIMIT)
+            : Collections.min(List.of(rowEnd, settings.start.plus(LIMIT)));
     Instant lastRound = Collections.min(List.of(planned, deadline));
     var limits =
         new Turns.Limits(settings.runs, settings.maxNoise, lastRound, deadline, TURN_LIMIT);

@@ -4,6 +4,10 @@ import io.millrace.benchmark.report.Measurement;
 import io.millrace.benchmark.report.Metric;
 import io.millrace.benchmark.row.PacedLoad;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /// Chooses the rates that one broker is offered. A run lasts until its backlog is read, so no rate
@@ -15,11 +19,13 @@ final class Rates {
   private static final double BACKLOG_P99_MS = 1_000;
   private static final double IDLE_CORES = 0.4;
   private static final double FIRST_SHARE = 0.125;
-  private static final double OVERLOAD = 1.5;
-  private static final int MAX_DOUBLINGS = 5;
+  private static final double MIN_GAIN = 1.2;
+  private static final int MAX_DOUBLINGS = 6;
 
   private final PacedLoad load;
   private final double fullRate;
+
+  /// The highest rate that any run has delivered.
   private double delivered;
 
   Rates(PacedLoad load, double fullRate) {
@@ -47,7 +53,7 @@ final class Rates {
         : Optional.empty();
   }
 
-  /// Whether the last search for the highest rate came near this one.
+  /// Whether any run has come near this rate.
   boolean reaches(double rate) {
     return delivered >= DELIVERED_SHARE * rate;
   }
@@ -57,19 +63,18 @@ final class Rates {
     return offer(Math.min(fullRate, 2 * delivered), seconds);
   }
 
-  /// Raises the rate until the broker falls behind, and returns the run that delivered most.
+  /// Doubles the offered rate while that raises the delivered one, and returns the run that
+  /// delivered most. A high latency alone does not end the search.
   Measurement highest(double seconds) throws IOException {
-    double rate = OVERLOAD * delivered;
-    Measurement best = offer(rate, seconds);
-    double foreign = best.foreign();
-    for (int i = 0; i < MAX_DOUBLINGS && reaches(rate); i++) {
-      rate = 2 * delivered;
-      Measurement next = offer(rate, seconds);
-      foreign = Math.max(foreign, next.foreign());
-      best = delivered > best.value(Metric.RECORDS_PER_SECOND) ? next : best;
-    }
-    delivered = best.value(Metric.RECORDS_PER_SECOND);
-    return best.withForeign(foreign);
+    List<Measurement> runs = new ArrayList<>();
+    double before;
+    do {
+      before = delivered;
+      runs.add(offer(2 * before, seconds));
+    } while (delivered > MIN_GAIN * before && runs.size() < MAX_DOUBLINGS);
+    return Collections.max(
+            runs, Comparator.comparingDouble(it -> it.value(Metric.RECORDS_PER_SECOND)))
+        .withForeign(runs.stream().mapToDouble(Measurement::foreign).max().orElseThrow());
   }
 
   Measurement measure(double rate, double seconds) throws IOException {
@@ -78,7 +83,7 @@ final class Rates {
 
   private Measurement offer(double rate, double seconds) throws IOException {
     Measurement run = load.measure(rate, seconds);
-    delivered = run.value(Metric.RECORDS_PER_SECOND);
+    delivered = Math.max(delivered, run.value(Metric.RECORDS_PER_SECOND));
     return run;
   }
 }

@@ -27,9 +27,16 @@ class RatesTest {
     Rates rates = rates(1_000);
 
     assertThat(rates.highest(1).value(Metric.RECORDS_PER_SECOND)).isEqualTo(1_000);
-    assertThat(offered).containsExactly(187.5, 375.0, 750.0, 1_500.0);
+    assertThat(offered).containsExactly(250.0, 500.0, 1_000.0, 2_000.0);
     assertThat(rates.reaches(1_000)).isTrue();
     assertThat(rates.reaches(2_000)).isFalse();
+  }
+
+  @Test
+  void aHighLatencyDoesNotEndTheSearch() throws IOException {
+    var rates = new Rates((rate, _) -> run(0.7 * rate, 600), 1_000);
+
+    assertThat(rates.highest(1).value(Metric.RECORDS_PER_SECOND)).isEqualTo(600);
   }
 
   @Test
