@@ -29,7 +29,6 @@ import io.millrace.simulation.cluster.SlowIsNotDead;
 import io.millrace.simulation.cluster.StartingBrokersRefuse;
 import io.millrace.simulation.cluster.SyncedSurvives;
 import io.millrace.simulation.cluster.WallClocks;
-import io.millrace.simulation.fault.DamageObserver;
 import io.millrace.simulation.fault.FaultInjector;
 import io.millrace.simulation.generator.Presets;
 import io.millrace.simulation.model.Explanations;
@@ -144,7 +143,7 @@ final class ClusterRun {
     this.probe =
         new ReplicaProbe(
             (id, ledNanos) -> explanations.apply(id).mayFollowTruncation(id, ledNanos),
-            this::uncleanElections,
+            this::mayLackRecords,
             this::onLeader,
             this::onTruncation);
     this.content = new MinimumContent(scenario);
@@ -158,11 +157,6 @@ final class ClusterRun {
     this.cluster =
         new SimulatedCluster(
             world, scenario, timeline, this::mayFail, settings, shared ? name : "");
-    if (shared) {
-      var damage = new DamageObserver(world, cluster, sharedTopics);
-      world.observeDisks(damage);
-      cluster.beforeForgetting(damage::onLeaving);
-    }
     this.regions = new CommittedInRegions(scenario, cluster.writeCaching());
     this.clientMachine = world.node(SimulatedCluster.CLIENTS);
     this.clocks = new WallClocks(clientMachine.clock());
@@ -223,8 +217,10 @@ final class ClusterRun {
     return settings;
   }
 
-  private long uncleanElections(TopicPartition id) {
-    return explanations.apply(id).uncleanElections(id) + cluster.faultLog().uncleanElections(id);
+  private boolean mayLackRecords(TopicPartition id, int leaders) {
+    return explanations
+        .apply(id)
+        .mayLackRecords(id, leaders, cluster.faultLog().uncleanElections(id));
   }
 
   private void onLeader(SimulatedNode node, Partition led) {
@@ -456,7 +452,7 @@ final class ClusterRun {
         cluster.nodes(),
         id ->
             elections.hasAskedFor(id.topicId(), id.partition())
-                || uncleanElections(id.topicPartition()) > 0);
+                || mayLackRecords(id.topicPartition(), 1));
   }
 
   private void within(long nanos, BooleanSupplier condition, String what) {

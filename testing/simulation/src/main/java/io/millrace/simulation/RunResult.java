@@ -17,7 +17,7 @@ import java.util.Map;
 /// @param coverageMarks rare situations that it came by
 ///   ([io.millrace.simulation.rewrite.CoverageMark])
 /// @param effects the features, commands and faults that took effect on shared topics
-/// @param account the acknowledged records by the name of their fate; see [Account]
+/// @param account the counts of fates and excuses by their names; see [Account]
 public record RunResult(
     long seed,
     String scenario,

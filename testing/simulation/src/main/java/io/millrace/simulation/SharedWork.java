@@ -17,8 +17,8 @@ import io.millrace.simulation.client.Requests;
 import io.millrace.simulation.client.SignIn;
 import io.millrace.simulation.client.application.Application;
 import io.millrace.simulation.cluster.SimulatedCluster;
-import io.millrace.simulation.cluster.SimulatedNode;
 import io.millrace.simulation.fault.AbandonedSessions;
+import io.millrace.simulation.fault.CopyTracker;
 import io.millrace.simulation.fault.StoredLogs;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;
@@ -51,12 +51,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
@@ -96,6 +94,10 @@ final class SharedWork {
     World machine = world.node(SimulatedCluster.CLIENTS);
     for (Site site : clusters.sites()) {
       model.faults.add(site.name, site.cluster.faultLog());
+      var tracker = new CopyTracker(site.name, site.cluster, model);
+      world.observeDisks(tracker);
+      site.cluster.beforeForgetting(tracker::onLeaving);
+      bucket(site.name).observe(tracker::onObjectChange);
       access.put(
           site.name,
           new ClusterAccess(
@@ -268,24 +270,9 @@ final class SharedWork {
       if (step.options().is("type", "unclean")) {
         reportReplicas(step);
       }
-      if (step.options().has("topic")) {
-        reportCopies(step);
-      }
+
       operator.execute(step);
     }
-  }
-
-  private void reportCopies(Step command) {
-    String name = program.topology().localName(command.cluster(), command.options().text("topic"));
-    Predicate<String> folders = Pattern.compile(Pattern.quote(name) + "-\\d+").asMatchPredicate();
-    model.trash.onCommand(
-        command, byNode(command.cluster(), node -> StoredLogs.values(node, folders)));
-  }
-
-  private Map<Integer, Set<String>> byNode(
-      String cluster, Function<SimulatedNode, Set<String>> values) {
-    return clusters.site(cluster).cluster.nodes().stream()
-        .collect(Collectors.toMap(node -> node.id() - 1, values));
   }
 
   private void reportReplicas(Step election) {
@@ -302,14 +289,6 @@ final class SharedWork {
               .filter(node -> node.isUp() && Replicas.contains(partition.replicas, node.id()))
               .map(node -> StoredLogs.records(node, (name + "-" + index)::equals))
               .toList());
-    }
-  }
-
-  private void reportUnlistedLogs(Site site) {
-    if (site.cluster.faultLog().restores().stream().anyMatch(it -> !it.wholeDisks())) {
-      site.cluster
-          .nodes()
-          .forEach(node -> model.onUnlistedLogs(StoredLogs.strayRecords(node, program::owns)));
     }
   }
 
@@ -349,9 +328,7 @@ final class SharedWork {
               });
         });
     model.waivedChecks().forEach(it -> clusters.timeline.tell("run", "not checked: " + it));
-    access
-        .keySet()
-        .forEach(name -> model.trash.onTrash(name, byNode(name, StoredLogs::trashValues)));
+
     if (!model.keys.isEmpty()) {
       eventually(
           () -> readTrash(it -> it.cause().endsWith("conflict")),
@@ -368,6 +345,7 @@ final class SharedWork {
     if (!model.trash.isEmpty()) {
       eventually(() -> readTrash(_ -> true), model.trash::check);
     }
+    model.checkRemovals(views);
   }
 
   /// Stops the clients, and undoes the oldest change of a group's offsets. In every other seed,
@@ -397,7 +375,7 @@ final class SharedWork {
             .restoreTrash(
                 wanted,
                 undeleted,
-                (entry, error) -> model.trash.explainsFailure(name, entry.name(), error)));
+                (entry, error) -> model.trash.explainsFailure(name, entry, error)));
     return IntStream.range(0, program.scenario().replicas())
         .mapToObj(replica ->
             access.values().stream()
@@ -432,7 +410,7 @@ final class SharedWork {
           new ClusterReader(program, site, replica)
               .read(partition -> model.operator.mayLackRemoteSegments(entry.getKey(), partition));
       views.put(view.name(), view);
-      reportUnlistedLogs(clusters.site(view.name()));
+
       model.checkSafety(view);
       if (model.operator.isPrimary(view.name())) {
         new HangingTransactionAbort(site).applyTo(view);

@@ -67,7 +67,8 @@ class ProgramTest {
   void crashesAndSwitchesExcuseNoRecord() throws IOException {
     RunResult result = run(PROGRAMS.resolve("regression/failover-and-failback.program"));
 
-    assertThat(result.account()).containsOnlyKeys("KEPT", "SAVED");
+    assertThat(result.account()).containsKeys("KEPT", "SAVED");
+    assertThat(new Account().add(result.account()).excused()).isZero();
   }
 
   @Test

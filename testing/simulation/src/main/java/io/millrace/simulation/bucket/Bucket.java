@@ -34,7 +34,7 @@ public final class Bucket {
 
   /// @param changes gets each key with its new object, or null after a deletion
   public void observe(BiConsumer<String, @Nullable Stored> changes) {
-    observer = changes;
+    observer = observer.andThen(changes);
   }
 
   public void put(String key, Stored object) {

@@ -1,6 +1,7 @@
 package io.millrace.simulation.client;
 
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 
 /// The errors that end a client, and not the run, because a recorded fault or command explains
 /// them.
@@ -15,7 +16,12 @@ public interface ExpectedErrors {
   }
 
   /// Any other error that is not retriable.
-  default boolean allowsRefusal() {
+  default boolean allowsRefusal(Errors error) {
+    return false;
+  }
+
+  /// Whether a producer's epoch or transaction may have ended or returned without its doing.
+  default boolean allowsResetTransactions() {
     return false;
   }
 }

@@ -162,7 +162,7 @@ public final class SimulatedCluster {
   }
 
   public void beforeForgetting(Consumer<SimulatedNode> observer) {
-    onLeaving = observer;
+    onLeaving = onLeaving.andThen(observer);
   }
 
   /// It does not belong to the cluster any more.

@@ -50,24 +50,6 @@ public final class StoredLogs {
     return segments(node, folders).stream().flatMap(Segment::values).collect(Collectors.toSet());
   }
 
-  /// The values in the folders of the trash.
-  public static Set<String> trashValues(SimulatedNode node) {
-    return values(node, trashFolders(node)::contains);
-  }
-
-  /// The records in the selected `-stray` folders, except for those of the trash.
-  public static List<Record> strayRecords(SimulatedNode node, Predicate<String> folders) {
-    Set<String> trash = trashFolders(node);
-    return records(node, it -> it.endsWith("-stray") && !trash.contains(it) && folders.test(it));
-  }
-
-  private static Set<String> trashFolders(SimulatedNode node) {
-    return node.machine().disk().filesBelow(Incident.ROOT).stream()
-        .filter(file -> file.endsWith("trash-note"))
-        .map(file -> file.getName(1).toString())
-        .collect(Collectors.toSet());
-  }
-
   static List<RecordBatch> batches(SimulatedNode node, Predicate<String> folders) {
     return segments(node, folders).stream().flatMap(it -> it.batches.stream()).toList();
   }

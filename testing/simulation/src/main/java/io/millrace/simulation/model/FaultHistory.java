@@ -75,23 +75,23 @@ public final class FaultHistory {
     return logs.get(cluster) instanceof FaultLog log ? log.injections().stream() : Stream.empty();
   }
 
-  Stream<Damage> damages(String cluster) {
-    return logs.get(cluster) instanceof FaultLog log ? log.damages().stream() : Stream.empty();
-  }
-
-  /// What this fault was seen to destroy. A power failure counts only for a topic that opted out of
-  /// syncing.
-  Stream<Damage> damages(String cluster, Injection fault) {
-    return damages(cluster)
-        .filter(it -> fault.kind().destroysFiles(hadWriteCaching(cluster, it.partition().topic())))
-        .filter(it ->
-            (it.node() == fault.fault().node() || fault.kind() == FaultKind.MEMBERSHIP)
-                && fault.fromNanos() <= it.nanos()
-                && it.nanos() < recoveredNanos(fault));
-  }
-
-  private boolean hadWriteCaching(String cluster, String topic) {
-    return logs.get(cluster) instanceof FaultLog log && log.hadWriteCaching(topic);
+  /// What the faults were seen to destroy that ended after a write began, and from which the
+  /// cluster had not recovered before its removal. A power failure counts only for a topic that
+  /// opted out of syncing.
+  Stream<Damage> damages(String cluster, long beganNanos, long removedNanos) {
+    if (!(logs.get(cluster) instanceof FaultLog log)) {
+      return Stream.empty();
+    }
+    return in(cluster)
+        .filter(fault -> beganNanos < fault.untilNanos() && removedNanos < recoveredNanos(fault))
+        .flatMap(fault ->
+            log.damages().stream()
+                .filter(it ->
+                    fault.kind().destroysFiles(log.hadWriteCaching(it.partition().topic()))
+                        && (it.node() == fault.fault().node()
+                            || fault.kind() == FaultKind.MEMBERSHIP)
+                        && fault.fromNanos() <= it.nanos()
+                        && it.nanos() < recoveredNanos(fault)));
   }
 
   Stream<Injection> replacements(String cluster) {
@@ -154,19 +154,6 @@ public final class FaultHistory {
         .orElse(nanos);
   }
 
-  /// Whether the node may have taken itself for the leader of the damaged partition at that time.
-  boolean ledAt(String cluster, Damage damage) {
-    boolean led = false;
-    for (Leader leader : leaders(cluster)) {
-      if (leader.partition().equals(damage.partition()) && leader.fromNanos() <= damage.nanos()) {
-        led =
-            leader.node() == damage.node()
-                || (led && propagatedNanos(leader.fromNanos()) > damage.nanos());
-      }
-    }
-    return led;
-  }
-
   /// Whether the cluster may not have recovered from all its faults at this time, or has had one
   /// since.
   public static boolean anyAffects(FaultLog log, long nanos) {
@@ -195,15 +182,19 @@ public final class FaultHistory {
     };
   }
 
-  /// The highest age that a wall clock can have measured for the write by this time.
-  long ageMs(Write write, long nanos) {
+  /// The longest that a wall clock can have measured between these times.
+  long elapsedMs(long fromNanos, long toNanos) {
     boolean suspended =
         all()
             .anyMatch(it ->
                 it.kind() == FaultKind.SUSPEND
-                    && it.fromNanos() < nanos
-                    && write.beganNanos < it.untilNanos());
-    return (nanos - write.beganNanos + clockErrorNanos()) / MS
+                    && it.fromNanos() < toNanos
+                    && fromNanos < it.untilNanos());
+    return (toNanos - fromNanos + clockErrorNanos()) / MS
         + (suspended ? FaultKind.SHORT_SUSPEND.toMillis() : 0);
+  }
+
+  long ageMs(Write write, long nanos) {
+    return elapsedMs(write.beganNanos, nanos);
   }
 }

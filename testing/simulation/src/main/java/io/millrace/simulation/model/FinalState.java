@@ -66,13 +66,20 @@ final class FinalState {
 
   /// The removals that name the record in this cluster, the routine ones first.
   Stream<Removal> removals(Write.Item item, ClusterView view) {
-    return applicable(item, view).filter(it -> names(it, item, view));
+    return covering(item, view.name(), nowNanos).filter(it -> hasTakenEffect(it, item, view));
+  }
+
+  /// The settings and commands that allow a log of this cluster to lose the record by this time.
+  Stream<Removal> covering(Write.Item item, String cluster, long nanos) {
+    return applicable(item, cluster)
+        .filter(it ->
+            it.sentNanos() <= nanos && covers(it, item, Math.min(nanos, untilNanos(it, cluster))));
   }
 
   /// Whether a trim in this cluster has covered the record at this offset. A leader may have
   /// applied it, although its successor has the record.
   boolean mayHaveBeenTrimmed(Write.Item item, long offset, ClusterView view) {
-    return applicable(item, view)
+    return applicable(item, view.name())
         .anyMatch(it ->
             it.isAt(view.name())
                 && it.cause() instanceof Removal.Trim(int partition, long belowOffset)
@@ -84,40 +91,57 @@ final class FinalState {
   Stream<Removal> sideRemovals(Write.Item item) {
     String side = item.write().topic() + LinkReport.SIDE_TOPIC_SUFFIX;
     return removals.stream()
-        .filter(it -> it.topic().equals(side) && item.write().beganNanos < it.untilNanos());
+        .filter(it ->
+            it.topic().equals(side)
+                && item.write().beganNanos < it.untilNanos()
+                && mayBeSaved(item));
   }
 
   /// A mirror follows the trims, settings and truncations of its source, but not its deletions. Its
   /// copy of a setting can outlast the original.
-  private Stream<Removal> applicable(Write.Item item, ClusterView view) {
-    boolean mirrors = operator.mayMirror(view.name());
+  private Stream<Removal> applicable(Write.Item item, String cluster) {
+    boolean mirrors = operator.mayMirror(cluster);
     return removals.stream()
         .filter(it ->
             it.topic().equals(item.write().topic())
                 && (it.isRoutine()
-                    || it.isAt(view.name())
+                    || it.isAt(cluster)
                     || (mirrors && !(it.cause() instanceof Removal.Deletion)))
-                && item.write().beganNanos < untilNanos(it, view));
+                && item.write().beganNanos < untilNanos(it, cluster));
   }
 
-  private long untilNanos(Removal removal, ClusterView view) {
+  private long untilNanos(Removal removal, String cluster) {
     boolean isSetting =
         removal.cause() instanceof Removal.Retention
             || removal.cause() instanceof Removal.Compaction;
-    return isSetting && operator.mayMirror(view.name()) ? Write.NEVER : removal.untilNanos();
+    return isSetting && operator.mayMirror(cluster) ? Write.NEVER : removal.untilNanos();
   }
 
-  private boolean names(Removal removal, Write.Item item, ClusterView view) {
+  /// The trash takes a removal for routine within a hundredth of the retention.
+  private boolean covers(Removal removal, Write.Item item, long nanos) {
     int index = item.partition().partition();
-    long untilNanos = Math.min(nowNanos, untilNanos(removal, view));
     return switch (removal.cause()) {
       case Removal.Deletion(var topicId) -> item.mayBeIn(topicId);
       case Removal.Trim(int partition, long belowOffset) ->
-          partition == index
-              && item.offset() < belowOffset
-              && (isBeforeStart(item, view)
-                  || (removal.isAt(item.write().cluster)
-                      && logEndedNanos(item, view) != Write.NEVER));
+          partition == index && item.offset() < belowOffset;
+      case Removal.Retention(long ms) -> faults.ageMs(item.write(), nanos) >= ms - ms / 100;
+      case Removal.Compaction() ->
+          item.isTombstone()
+              ? mayExpire(item)
+              : clients.successors(item).anyMatch(later -> later.write().beganNanos <= nanos);
+      case Removal.UncleanElection(int partition, long fromOffset) ->
+          partition == index && (item.offset() >= fromOffset || mayLoseMarker(item, fromOffset));
+    };
+  }
+
+  /// Whether the log in this view shows the removal that covers the record.
+  private boolean hasTakenEffect(Removal removal, Write.Item item, ClusterView view) {
+    long untilNanos = Math.min(nowNanos, untilNanos(removal, view.name()));
+    return switch (removal.cause()) {
+      case Removal.Deletion _, Removal.UncleanElection _ -> true;
+      case Removal.Trim _ ->
+          isBeforeStart(item, view)
+              || (removal.isAt(item.write().cluster) && logEndedNanos(item, view) != Write.NEVER);
       case Removal.Retention(long ms) -> hasExpired(item, view, ms, untilNanos);
       case Removal.Compaction() ->
           isReplaced(
@@ -125,8 +149,6 @@ final class FinalState {
               untilNanos,
               later -> view.keepsAbove(later, item.offset()) || isSavedWith(item, later),
               view);
-      case Removal.UncleanElection(int partition, long fromOffset) ->
-          partition == index && (item.offset() >= fromOffset || mayLoseMarker(item, fromOffset));
     };
   }
 
@@ -155,15 +177,14 @@ final class FinalState {
     }
     long endedNanos = logEndedNanos(item, view);
     return endedNanos != Write.NEVER
-        && faults.ageMs(item.write(), Math.min(untilNanos, endedNanos)) >= retentionMs
-        && !followsSavedRecord(item);
+        && faults.ageMs(item.write(), Math.min(untilNanos, endedNanos)) >= retentionMs;
   }
 
   /// When the log with the record ceased to exist, so that its start offset is unknown: by a
   /// deletion, a metadata restore or a healing. [Write#NEVER] if it has not.
   private long logEndedNanos(Write.Item item, ClusterView view) {
     LongStream deletions =
-        applicable(item, view)
+        applicable(item, view.name())
             .filter(
                 it -> it.cause() instanceof Removal.Deletion(var topicId) && item.mayBeIn(topicId))
             .mapToLong(it -> Math.min(nowNanos, it.untilNanos()));
@@ -173,27 +194,6 @@ final class FinalState {
                 it -> operator.followedRunbook() ? Math.min(nowNanos, it.healedNanos) : nowNanos);
     return Math.min(
         unlistedNanos(item), LongStream.concat(deletions, healings).max().orElse(Write.NEVER));
-  }
-
-  /// Whether the record's cluster has saved an earlier record of the same tail.
-  private boolean followsSavedRecord(Write.Item item) {
-    Write write = item.write();
-    return views.get(write.cluster) instanceof ClusterView home
-        && faults.restores().findAny().isEmpty()
-        && !operator.replacedByCommand(write.topic())
-        && home.sideLog(item.partition()).records().stream()
-            .map(clients::item)
-            .filter(it ->
-                it.write().cluster.equals(write.cluster)
-                    && it.write().acknowledgedNanos < write.beganNanos)
-            .filter(it -> !operator.failoversAffecting(it.write()).isEmpty())
-            // A cluster writes to a new tail only after a command has made it the primary again.
-            .anyMatch(earlier ->
-                !operator.any(it ->
-                    it.isAt(write.cluster)
-                        && it.plan != null
-                        && it.acceptedNanos > earlier.write().beganNanos
-                        && it.sentNanos < write.acknowledgedNanos));
   }
 
   /// Whether a later record of the same key exists, or has expired as a tombstone.
@@ -246,13 +246,9 @@ final class FinalState {
 
   /// Whether an unclean election names the record.
   boolean mayBeTruncated(Write.Item item) {
-    return views.values().stream()
-        .flatMap(view ->
-            applicable(item, view)
-                .filter(
-                    it -> it.cause() instanceof Removal.UncleanElection && names(it, item, view)))
-        .findAny()
-        .isPresent();
+    return views.keySet().stream()
+        .flatMap(cluster -> covering(item, cluster, nowNanos))
+        .anyMatch(it -> it.cause() instanceof Removal.UncleanElection);
   }
 
   /// After two failovers, a record can be in the side topic of a cluster that only mirrored it.
@@ -287,7 +283,8 @@ final class FinalState {
   }
 
   boolean isUnlisted(Write.Item item) {
-    return model.unlisted.contains(item.value());
+    return model.copies.isIn(item, CopyLedger.Place.STRAY)
+        && faults.restores().anyMatch(it -> !it.wholeDisks());
   }
 
   /// Whether the record has an offset that its cluster, or this one, had already used before a

@@ -85,11 +85,15 @@ final class GroupsSkipNothing {
                   && end.removals(item, view).anyMatch(Removal::isRoutine)
                   // A command may have removed it before it would have expired.
                   && end.removals(item, view)
-                      .allMatch(it ->
-                          it.isRoutine() || end.model.trash.damage.wasGoneBefore(end, item, it)))
+                      .allMatch(it -> it.isRoutine() || wasGoneBefore(item, it)))
           .findFirst()
           .ifPresent(item -> fail("never got " + item));
     }
+  }
+
+  private boolean wasGoneBefore(Write.Item item, Removal command) {
+    return end.model.copies.losses(item).get(item.write().cluster) instanceof CopyLedger.Loss loss
+        && loss.nanos() < command.sentNanos();
   }
 
   private void checkDeliveries(ClusterView primary) {
@@ -104,25 +108,39 @@ final class GroupsSkipNothing {
         .log(input)
         .offsets()
         .forEach((value, offset) -> {
+          Write.Item item = end.clients.item(value);
           if (isDelivered.test(value)
-              || end.mayHaveBeenTrimmed(end.clients.item(value), offset, primary)
-              || isSkippedAfterRewind(end.clients.item(value), primary, isDelivered)
-              || end.model.lateCommits.skip(group, primary, offset)
-              || mayHaveBeenCompacted(
-                  end.clients.item(value), primary, () -> passedNanos(offset, primary, places))) {
+              || maySkip(
+                  item, offset, primary, isDelivered, () -> passedNanos(offset, primary, places))
+              || excuse(
+                  Excuse.LATE_COMMIT, item, end.model.lateCommits.skip(group, primary, offset))) {
             return;
           }
-          String message =
-              "skipped "
-                  + end.clients.item(value)
-                  + " at offset "
-                  + offset
-                  + " in "
-                  + primary.name();
-          if (resetsBeyond(offset).noneMatch(reset -> regional || isDeliberate(reset))) {
-            fail(message);
+          if (!excuse(
+              Excuse.CHANGED_GROUP,
+              input,
+              resetsBeyond(offset).anyMatch(reset -> regional || isDeliberate(reset)))) {
+            fail("skipped " + item + " at offset " + offset + " in " + primary.name());
           }
         });
+  }
+
+  private boolean maySkip(
+      Write.Item item,
+      long offset,
+      ClusterView primary,
+      Predicate<String> isProcessed,
+      LongSupplier skippedNanos) {
+    return excuse(
+            Excuse.REMOVED_UNREAD,
+            item,
+            end.mayHaveBeenTrimmed(item, offset, primary)
+                || mayHaveBeenCompacted(item, primary, skippedNanos))
+        || excuse(Excuse.REUSED_OFFSET, item, isSkippedAfterRewind(item, primary, isProcessed));
+  }
+
+  private boolean excuse(Excuse excuse, Object subject, boolean applies) {
+    return end.model.excuses.grant(excuse, subject, applies);
   }
 
   private Stream<Attempt> resetsBeyond(long offset) {
@@ -257,7 +275,7 @@ final class GroupsSkipNothing {
         if (primary.keeps(copy)
             && !kept.add(value)
             && original.write().producer.kind() != ClientKind.PLAIN
-            && !mayBeReadAgain(original, primary)) {
+            && !excuse(Excuse.CHANGED_GROUP, input, mayBeReadAgain(original, primary))) {
           fail("copied twice: " + original + ", again as " + copy);
         }
         if (primary.keeps(copy)
@@ -277,10 +295,9 @@ final class GroupsSkipNothing {
         .forEach((value, offset) -> {
           Write.Item item = end.clients.item(value);
           if (!copied.contains(value)
-              && resetsBeyond(offset).findAny().isEmpty()
-              && !end.mayHaveBeenTrimmed(item, offset, primary)
-              && !isSkippedAfterRewind(item, primary, copied::contains)
-              && !mayHaveBeenCompacted(item, primary, () -> copiedLaterNanos(item, primary))
+              && !excuse(Excuse.CHANGED_GROUP, input, resetsBeyond(offset).findAny().isPresent())
+              && !maySkip(
+                  item, offset, primary, copied::contains, () -> copiedLaterNanos(item, primary))
               // A copier that cannot write stops, but skips nothing.
               && !(blocked && copiedLaterNanos(item, primary) == Write.NEVER)) {
             fail("did not copy " + item);

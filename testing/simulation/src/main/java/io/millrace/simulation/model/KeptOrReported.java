@@ -15,12 +15,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
-/// Every acknowledged record has a [Fate]. The cluster that acknowledged it has it once, at its
-/// offset, unless an event names it. A failover may move it to a side topic, if the RPO did not
-/// cover it. A complete report then names that side topic.
+/// Every acknowledged record has a [Fate] or an [Excuse]. The cluster that acknowledged it has it
+/// once, at its offset, unless an event names it. A failover may move it to a side topic, if the
+/// RPO did not cover it. A complete report then names that side topic.
 final class KeptOrReported {
   private final FinalState end;
-  private final Map<Write.Item, Fate> fates = new LinkedHashMap<>();
+  private final Map<Write.Item, Outcome> fates = new LinkedHashMap<>();
 
   /// The records that only the trash can have, with the commands that name them.
   private final Map<Write.Item, List<Removal>> removed = new LinkedHashMap<>();
@@ -62,7 +62,7 @@ final class KeptOrReported {
     for (Write.Item item : end.clients.items.values()) {
       if (item.write().isAcknowledged()) {
         ClusterView home = end.view(item.write().cluster);
-        if (rule.fate(item, home) instanceof Fate fate) {
+        if (rule.fate(item, home) instanceof Outcome fate) {
           rule.fates.put(item, fate);
         } else {
           lost.add(item);
@@ -80,7 +80,7 @@ final class KeptOrReported {
   }
 
   /// @return null if the record is lost
-  private @Nullable Fate fate(Write.Item item, ClusterView home) {
+  private @Nullable Outcome fate(Write.Item item, ClusterView home) {
     boolean saved = end.isSaved(item);
     if (home.keeps(item)) {
       require(!saved || mayBeInBoth(item, home), item, "is both kept and reported");
@@ -94,7 +94,7 @@ final class KeptOrReported {
       return Fate.UNLISTED;
     }
     if (end.faults.undid(item)) {
-      return Fate.UNDONE;
+      return Excuse.UNDONE;
     }
     // A mirror that has stopped can be incomplete. Its source then accounts for the record.
     boolean stopped =
@@ -107,7 +107,7 @@ final class KeptOrReported {
                 (stopped ? end.views().stream() : Stream.of(home))
                     .filter(view -> !view.keeps(item))
                     .flatMap(view -> end.removals(item, view)),
-                end.mayBeSaved(item) ? end.sideRemovals(item) : Stream.empty())
+                end.sideRemovals(item))
             .toList();
     if ((stopped || !removals.isEmpty())
         && end.views().stream().anyMatch(view -> view.keeps(item) || view.hasUnstable(item))) {
@@ -116,7 +116,7 @@ final class KeptOrReported {
     }
     for (Removal removal : removals) {
       if (removal.isRoutine()) {
-        return removal.cause() instanceof Removal.Compaction ? Fate.REPLACED : Fate.EXPIRED;
+        return removal.cause() instanceof Removal.Compaction ? Excuse.REPLACED : Excuse.EXPIRED;
       }
     }
     // A deletion that a restore has undone names later records too.
@@ -128,26 +128,21 @@ final class KeptOrReported {
   }
 
   /// The losses of tiered records that a restore causes, and that the cluster reports.
-  private @Nullable Fate reportedFate(Write.Item item, ClusterView home) {
+  private @Nullable Excuse reportedFate(Write.Item item, ClusterView home) {
     if (MissingKeysReturn.explains(end, item, home)) {
-      return Fate.KEY_MISSING;
+      return Excuse.KEY_MISSING;
     }
     // A cluster that failed over while it copied its log again has left its records to the other.
     boolean handedOver =
         end.operator.any(it -> it.isAt(home.name()) && it.warnedOfRecopy(item.partition()));
     if ((handedOver ? end.views().stream() : Stream.of(home))
         .anyMatch(view -> end.isUnreadable(item, view))) {
-      return Fate.UNREADABLE;
+      return Excuse.UNREADABLE;
     }
     return end.unlistedNanos(item) != Write.NEVER
-            && end.isTiered(item.write().topic())
             && item.partition().partition() >= end.topic(item.write().topic()).partitions()
-            && end.model.unlisted.stream()
-                .map(end.clients::item)
-                .noneMatch(it ->
-                    it.partition().equals(item.partition())
-                        && it.write().acknowledgedNanos < item.write().beganNanos)
-        ? Fate.UNLISTED_REMOTE
+            && end.model.copies.isIn(item, CopyLedger.Place.STORE)
+        ? Excuse.UNLISTED_REMOTE
         : null;
   }
 
@@ -157,7 +152,7 @@ final class KeptOrReported {
     Map<TopicPartition, Long> counts = new LinkedHashMap<>();
     fates.forEach((item, fate) -> {
       TopicPartition partition = item.partition();
-      if (fate == Fate.UNREADABLE
+      if (fate == Excuse.UNREADABLE
           && end.views().stream()
               .noneMatch(view ->
                   ClusterView.reports(view.health(), ClusterView.REMOTE_UNREADABLE, partition))

@@ -43,7 +43,7 @@ public final class MissingKeysReturn {
   void expect(FinalState end) {
     expected.clear();
     end.model.fates.forEach((item, fate) -> {
-      if (fate == Fate.KEY_MISSING && !mayBeDismissed(end, item)) {
+      if (fate == Excuse.KEY_MISSING && !mayBeDismissed(end, item)) {
         expected.put(item, undoneSuccessors(end, item));
       }
     });

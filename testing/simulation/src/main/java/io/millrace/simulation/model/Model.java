@@ -6,6 +6,7 @@ import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
 import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.FaultKind;
+import io.millrace.simulation.scenario.Topology;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,17 +29,17 @@ public final class Model {
   public final JobsFinishOnce jobs = new JobsFinishOnce();
   public final ChangesStay changes = new ChangesStay();
   public final LateCommits lateCommits;
+  public final CopyLedger copies;
   public final Program program;
   public final LongSupplier nanos;
 
-  /// The values in the logs that restored metadata does not list.
-  final Set<String> unlisted = new TreeSet<>();
+  final Excuses excuses = new Excuses();
 
   /// The records that a read has passed without finding them or a reason for that.
   final Set<Write.Item> gaps = new HashSet<>();
 
   /// By the last check that found a fate for every acknowledged record.
-  Map<Write.Item, Fate> fates = new LinkedHashMap<>();
+  Map<Write.Item, Outcome> fates = new LinkedHashMap<>();
 
   private final RestoresAreReported restores = new RestoresAreReported();
   private final Map<String, ReadsAgree> reads = new TreeMap<>();
@@ -57,7 +58,8 @@ public final class Model {
     this.nanos = nanos;
     this.clients = new ClientHistory(nanos);
     this.lateCommits = new LateCommits(clients);
-    this.operator = new OperatorHistory(program, faults, nanos);
+    this.operator = new OperatorHistory(program, faults, excuses, nanos);
+    this.copies = new CopyLedger(nanos);
   }
 
   /// The topics of different origins switch independently, so each origin has its own model.
@@ -121,11 +123,6 @@ public final class Model {
             .orElse(0));
   }
 
-  /// @param records on the disks of a cluster, in logs that its restored metadata does not list
-  public void onUnlistedLogs(List<Record> records) {
-    records.forEach(record -> unlisted.add(ClientHistory.valueOf(record)));
-  }
-
   /// Checks what must hold in every read. Waiting would only let retention remove the evidence.
   public void checkSafety(ClusterView view) {
     KeptOrReported.checkLogs(new FinalState(this, Map.of(view.name(), view)), view);
@@ -150,12 +147,17 @@ public final class Model {
     checkClients(end);
   }
 
+  /// Follows [#check] and the restore of the trash.
+  public void checkRemovals(Map<String, ClusterView> views) {
+    RemovalsAreCovered.check(new FinalState(this, views));
+  }
+
   /// Applies the rules for records and groups to a cluster without a trash, whose links and health
   /// are not this program's concern.
   public void checkRecords(ClusterView view) {
     var end = new FinalState(this, Map.of(view.name(), view));
     KeptOrReported.check(end);
-    fates.replaceAll((_, fate) -> fate == Fate.RESTORED ? Fate.TRIMMED : fate);
+    fates.replaceAll((_, fate) -> fate == Fate.RESTORED ? Excuse.TRIMMED : fate);
     TransactionsStayWhole.check(end);
     GroupsSkipNothing.check(end);
     checkClients(end);
@@ -171,24 +173,30 @@ public final class Model {
     }
   }
 
-  /// The number of acknowledged records by their [Fate]. Empty before a check has passed.
+  /// The count of each [Fate] and [Excuse] that has occurred. Those of records are missing before a
+  /// check has passed.
   public Map<String, Long> account() {
-    Map<String, Long> counts = new LinkedHashMap<>();
-    fates.values().stream().sorted().forEach(fate -> counts.merge(fate.name(), 1L, Long::sum));
+    Map<String, Long> counts = new TreeMap<>();
+    fates.values().forEach(fate -> counts.merge(fate.name(), 1L, Long::sum));
+    excuses.subjects.forEach(
+        (excuse, subjects) -> counts.put(excuse.name(), (long) subjects.size()));
     return counts;
   }
 
   /// The checks that the steps have made inapplicable. A run that passes says nothing about them.
   public List<String> waivedChecks() {
     List<String> waived = new ArrayList<>();
-    if (!operator.followedRunbook()) {
+    if (excuses.grant(
+        Excuse.OUTSIDE_RUNBOOK,
+        program.origin(),
+        program.topology() != Topology.SINGLE && !operator.followedRunbook())) {
       waived.add(
           "the single writer and the recovery of links after "
               + Step.seconds(operator.departureNanos())
               + " s, when a step departed from the runbooks");
     }
     program.topicNames().stream()
-        .filter(topic -> !operator.leftUsable(topic))
+        .filter(topic -> excuses.grant(Excuse.UNUSABLE_TOPIC, topic, !operator.leftUsable(topic)))
         .forEach(topic ->
             waived.add(
                 "the final writes of "

@@ -44,6 +44,7 @@ public final class OperatorHistory {
   private final List<Topology.Edge> edges;
   private final Topology topology;
   private final FaultHistory faults;
+  private final Excuses excuses;
   private final LongSupplier nanos;
   private final List<Attempt> attempts = new ArrayList<>();
   private final Set<String> primaries = new TreeSet<>();
@@ -55,10 +56,16 @@ public final class OperatorHistory {
   /// runbooks.
   private final Map<String, Long> mirroredBeforeNanos = new TreeMap<>();
 
+  /// By cluster, when it was last known to be a primary, or to have all records of its source.
+  private final Map<String, Long> currentNanos = new TreeMap<>();
+
+  private long longestLagMs;
+
   /// By the id of a step that elects uncleanly, the end of the records on all running replicas.
   private final Map<Integer, Long> commonEnds = new TreeMap<>();
 
-  OperatorHistory(Program program, FaultHistory faults, LongSupplier nanos) {
+  OperatorHistory(Program program, FaultHistory faults, Excuses excuses, LongSupplier nanos) {
+    this.excuses = excuses;
     this.faults = faults;
     this.topology = program.topology();
     this.origin = program.origin();
@@ -118,8 +125,11 @@ public final class OperatorHistory {
     } else if (!links.isEmpty() && links.stream().allMatch(LinkStatus::writable)) {
       primaries.add(cluster);
     }
+    longestLagMs = longestLagMs();
+    currentNanos.merge(cluster, askedNanos, (before, now) -> isPrimary(cluster) ? now : before);
     for (LinkStatus link : links) {
       long safeNanos = safeBefore(cluster, askedNanos, link);
+      currentNanos.merge(cluster, safeNanos, Math::max);
       safeBeforeNanos.put(List.of(cluster, link.link().name()), safeNanos);
       if (followedRunbook()) {
         mirroredBeforeNanos.merge(
@@ -135,6 +145,13 @@ public final class OperatorHistory {
         }
       }
     }
+  }
+
+  /// The furthest that any cluster may have been behind its source, by a wall clock.
+  long longestLagMs() {
+    return currentNanos.values().stream()
+        .mapToLong(it -> faults.elapsedMs(it, nanos.getAsLong()))
+        .reduce(longestLagMs, Math::max);
   }
 
   /// By this status, the mirror has the records that were committed before the returned time. 0 if
@@ -153,6 +170,7 @@ public final class OperatorHistory {
     boolean cut = faults.in(source).filter(overlaps).anyMatch(it -> CUTS.contains(it.kind()));
     long readNanos = claimedNanos - (drifted ? rpoMs * MS / 8 : 0);
     long deposedNanos = cut ? faults.unannouncedElectionNanos(source, readNanos) : readNanos;
+    excuses.grant(Excuse.HIDDEN_ELECTION, deposedNanos, deposedNanos < readNanos);
     return Math.max(0, Math.max(deposedNanos, readNanos - LEADER_CHECK_NANOS));
   }
 
@@ -300,6 +318,18 @@ public final class OperatorHistory {
     return faults
         .restores(cluster)
         .anyMatch(it -> !it.wholeDisks() && isUndone(it, cluster, topic, "trash/restore"));
+  }
+
+  /// Whether a restore after this time has undone a command that changes the topic's records.
+  boolean hasUndoneCommand(String cluster, String topic, long sinceNanos) {
+    return faults
+        .restores(cluster)
+        .anyMatch(restore ->
+            sinceNanos < restore.restoreNanos()
+                && (isUndone(
+                        restore, cluster, topic, "delete-topics", "delete-records", "trash/restore")
+                    || isUndone(
+                        restore, cluster, topic, "alter-configs", "incremental-alter-configs")));
   }
 
   /// Whether a backup has created the deleted topic again, after the backup of this restore.

@@ -1,10 +1,12 @@
 package io.millrace.simulation.model;
 
+import io.millrace.admin.trash.TrashEntry;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.program.ClientKind;
 import io.millrace.simulation.program.Program;
-import io.millrace.simulation.program.Step;
 import io.millrace.simulation.scenario.Topology;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,48 +14,43 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// A record that a command has removed from all clusters returns from the trash, at its offset.
 public final class RemovedRecordsReturn {
+  /// Damage only explains that copies are unreadable, incomplete or gone.
+  private static final Set<Errors> ERRORS_OF_DAMAGE =
+      EnumSet.of(
+          Errors.KAFKA_STORAGE_ERROR,
+          Errors.POLICY_VIOLATION,
+          Errors.RESOURCE_NOT_FOUND,
+          Errors.INVALID_CONFIG);
+
   private final Map<Write.Item, List<Removal>> expected = new LinkedHashMap<>();
-  final TrashDamage damage = new TrashDamage();
+
+  /// The expected records that may not return. The restores change the copies that show this.
+  private final Map<Write.Item, Excuse> damaged = new HashMap<>();
+
   private @Nullable FinalState state;
 
   /// [Fate#RESTORED], which [#check] has yet to confirm, unless a command names the trash's copy.
-  static Fate fate(FinalState end, Write.Item item, List<Removal> removals) {
-    if (removals.stream().anyMatch(it -> isPurged(end, item, it))) {
-      return Fate.PURGED;
+  static Outcome fate(FinalState end, Write.Item item, List<Removal> removals) {
+    var rule = new RemovalsAreCovered(end, item);
+    if (removals.stream().anyMatch(it -> rule.isPurged(it, end.nowNanos))) {
+      return Excuse.PURGED;
     }
 
     return removals.stream()
             .anyMatch(it ->
                 it.cause() instanceof Removal.UncleanElection election
                     && item.offset() < election.fromOffset())
-        ? Fate.MARKER_LOST
+        ? Excuse.MARKER_LOST
         : Fate.RESTORED;
-  }
-
-  private static boolean isPurged(FinalState end, Write.Item item, Removal removal) {
-    return end.operator
-        .all("trash/purge")
-        .anyMatch(it ->
-            it.has("topic", removal.topic())
-                && (it.isAt(item.write().cluster) || removal.isAt(it.step.cluster()))
-                && Math.max(removal.sentNanos(), item.write().beganNanos)
-                    < end.operator.doneNanos(it));
-  }
-
-  /// @param disks by node, the values of the step's topic when the command is sent
-  public void onCommand(Step step, Map<Integer, Set<String>> disks) {
-    damage.onCommand(step, disks);
-  }
-
-  /// @param disks by node, the values in its trash after the faults
-  public void onTrash(String cluster, Map<Integer, Set<String>> disks) {
-    damage.onTrash(cluster, disks);
   }
 
   void expect(FinalState end, Map<Write.Item, List<Removal>> removed) {
@@ -61,16 +58,66 @@ public final class RemovedRecordsReturn {
     expected.clear();
     expected.putAll(removed);
     expected.keySet().removeIf(item -> end.model.fates.get(item) != Fate.RESTORED);
+    damaged.clear();
+    expected.forEach((item, removals) ->
+        end.views().stream()
+            .map(ClusterView::name)
+            .filter(name ->
+                name.equals(item.write().cluster)
+                    || removals.stream().anyMatch(it -> it.isAt(name)))
+            .flatMap(name -> Stream.ofNullable(damage(end, item, removals, name)))
+            .findFirst()
+            .ifPresent(excuse -> damaged.put(item, excuse)));
+  }
+
+  private static @Nullable Excuse damage(
+      FinalState end, Write.Item item, List<Removal> removals, String cluster) {
+    boolean unlisted =
+        end.model.copies.isIn(item, CopyLedger.Place.STORE)
+            && (end.unlistedNanos(item) != Write.NEVER
+                || end.operator.hasUndoneCommand(
+                    cluster, item.write().topic(), item.write().beganNanos));
+    return unlisted
+        ? Excuse.UNLISTED_REMOTE
+        : new RemovalsAreCovered(end, item).damageIn(cluster, removals);
   }
 
   public boolean isEmpty() {
     return expected.isEmpty();
   }
 
-  /// Whether an event explains why the cluster cannot restore an entry of this topic.
-  public boolean explainsFailure(String cluster, String topic, Errors error) {
-    return state instanceof FinalState end
-        && TrashDamage.explainsFailure(end, cluster, Topology.sharedName(topic), error);
+  /// Whether the cluster may be unable to restore the entry, because one of its partitions has lost
+  /// copies. The rules for its records still apply.
+  public boolean explainsFailure(String cluster, TrashEntry entry, Errors error) {
+    if (!(state instanceof FinalState end) || !ERRORS_OF_DAMAGE.contains(error)) {
+      return false;
+    }
+    String topic = Topology.sharedName(entry.name());
+    Set<TopicPartition> partitions =
+        entry.partitions().stream()
+            .map(it -> new TopicPartition(topic, it.partition().partition()))
+            .collect(Collectors.toSet());
+    boolean lacksSegments =
+        end.faults
+            .restores(cluster)
+            .anyMatch(restore ->
+                partitions.stream()
+                    .anyMatch(it ->
+                        end.faults.hasRemoteDeletionSince(cluster, it, restore.backupNanos())));
+    long removedNanos =
+        end.operator
+            .all()
+            .filter(it -> it.has("topic", topic))
+            .mapToLong(it -> it.sentNanos)
+            .min()
+            .orElse(0);
+    return end.model.excuses.grant(
+        Excuse.FAILED_RESTORE,
+        entry.id(),
+        lacksSegments
+            || end.faults
+                .damages(cluster, 0, removedNanos)
+                .anyMatch(it -> partitions.contains(it.partition())));
   }
 
   /// @param replicas for the leaders, and then for each follower, the partitions of all restored
@@ -104,7 +151,7 @@ public final class RemovedRecordsReturn {
     }
   }
 
-  private Fate confirm(
+  private Outcome confirm(
       FinalState end,
       Write.Item item,
       List<Removal> removals,
@@ -126,46 +173,37 @@ public final class RemovedRecordsReturn {
         later -> restored.stream().anyMatch(log -> log.offsets().containsKey(later.value()));
     if (topic.isCompactedRoutinely()
         && end.isReplaced(item, Write.NEVER, returns, end.view(item.write().cluster))) {
-      return Fate.REPLACED;
+      return Excuse.REPLACED;
     }
-    if (isAlmostExpired(end, item, removals)) {
-      return Fate.EXPIRED;
+    if (hasExpired(end, item, removals)) {
+      return Excuse.EXPIRED;
     }
     if (restored.stream()
             .anyMatch(log ->
                 log.stored().containsKey(item.value()) && !log.offsets().containsKey(item.value()))
         && end.operator.any(
             it -> wasIncomplete(end, item.write(), it) && abortsCopy(end, it, removals))) {
-      return Fate.MARKER_LOST;
+      return Excuse.MARKER_LOST;
     }
     if (end.isUnlisted(item)
         && end.operator.hasUndoneTrashRestore(item.write().cluster, topic.name())) {
       return Fate.UNLISTED;
     }
-    if (end.views().stream()
-        .map(ClusterView::name)
-        .filter(name ->
-            name.equals(item.write().cluster) || removals.stream().anyMatch(it -> it.isAt(name)))
-        .anyMatch(name -> damage.destroyed(end, item, removals, name))) {
-      return Fate.TRASH_DESTROYED;
+    if (damaged.get(item) instanceof Excuse excuse) {
+      return excuse;
     }
     throw new InvariantBroken(RemovedRecordsReturn.class, item + " does not return from the trash")
         .at(item.partition());
   }
 
-  /// The trash takes a removal for routine within a hundredth of the retention.
-  private static boolean isAlmostExpired(FinalState end, Write.Item item, List<Removal> removals) {
-    var settings = end.topic(item.write().topic()).settings();
-    return settings.has("retention.ms")
-        && settings.number("retention.ms") >= 0
-        && removals.stream()
-            .anyMatch(it ->
-                end.faults.ageMs(
-                        item.write(),
-                        it.cause() instanceof Removal.Deletion
-                            ? Math.min(end.nowNanos, it.untilNanos())
-                            : end.nowNanos)
-                    >= settings.number("retention.ms") * 0.99);
+  /// A deleted topic expires nothing.
+  private static boolean hasExpired(FinalState end, Write.Item item, List<Removal> removals) {
+    long nanos =
+        removals.stream()
+            .mapToLong(it -> it.cause() instanceof Removal.Deletion ? it.untilNanos() : Write.NEVER)
+            .reduce(0, Math::max);
+    return end.covering(item, item.write().cluster, Math.min(end.nowNanos, nanos))
+        .anyMatch(it -> it.isRoutine() && it.cause() instanceof Removal.Retention);
   }
 
   /// Whether the transaction may have lacked markers while the command took effect.

@@ -11,10 +11,13 @@ record Rewinds(Model model, String cluster) {
   /// Whether such an event names the record, which a client has seen at this offset.
   boolean name(Write.Item item, long offset) {
     var state = new FinalState(model, Map.of());
-    return wasUndone(item.write())
-        || state.unlistedNanos(item) != Write.NEVER
-        || wasReplaced(state, item, offset)
-        || (model.operator.mayMirror(cluster) && (state.mayBeSaved(item) || wasLeftOut(item)));
+    return model.excuses.grant(
+        Excuse.REUSED_OFFSET,
+        item,
+        wasUndone(item.write())
+            || state.unlistedNanos(item) != Write.NEVER
+            || wasReplaced(state, item, offset)
+            || (model.operator.mayMirror(cluster) && (state.mayBeSaved(item) || wasLeftOut(item))));
   }
 
   /// A restored coordinator may also repeat a marker, which ends a later transaction.

@@ -1,14 +1,14 @@
 /// The model of the shared topics. It is fed by requests, responses and the faults that took
 /// effect, and checks the clusters against the promises that they made before each command.
 ///
-/// Every acknowledged record ends with one `Fate`, which `KeptOrReported` assigns. A record may be
-/// absent only if an event names it: a `Removal` or a restore in the `FaultHistory`.
+/// Every acknowledged record ends with a `Fate` or an `Excuse`, which `KeptOrReported` assigns. A
+/// record may be absent only if an event names it: a `Removal` or a restore in the `FaultHistory`.
+/// `RemovalsAreCovered` judges the moment at which its last copy disappeared.
 ///
 /// ## What the model sees
 ///
 /// The model sees requests, responses, leader changes and the faults that took effect, but not the
-/// nodes. It gets records from the disks only before a command on a topic, around the damage of a
-/// fault, after a restore, and before it restores the trash.
+/// nodes. The `CopyLedger` tells it which files and objects hold each record.
 ///
 /// It records the typed promises of the plan and the last `status` before each command; a refused
 /// command or a fault that was never injected excuses nothing. It reads all records from the
@@ -25,20 +25,15 @@
 ///
 /// ## The account
 ///
-/// A run ends with the count of each `Fate`, and an exploration with the sums. `ProgramTest` bounds
-/// the excused share of a fixed list of regression programs. A record is *checked* if the model has
-/// read it: in its topic, a side topic, another cluster, an unlisted log or the trash. Otherwise an
-/// event must *excuse* it, such as compaction, retention or a purge; `Fate` defines them all.
+/// A run ends with the count of each `Fate` and `Excuse`, and an exploration with the sums.
+/// `ProgramTest` bounds the excused share of the records of a fixed list of regression programs.
 ///
 /// A trim names a partition and offsets, a deletion a topic id, and an unclean election the offsets
 /// that a running replica lacked. A setting counts until it is replaced. The restore of a node
 /// excuses a lost trim only if it includes the partition, and the trim lies between the backup and
-/// the restore. A fault excuses a loss from the trash only if it was seen to destroy copies of that
-/// partition (`DamageObserver`, `TrashDamage`). A restore from the trash may fail only after such
-/// damage to its topic, or for a tiered topic after the restore of a whole cluster. A restored
-/// cluster may lack the remote segments of a discarded topic only in partitions whose objects were
-/// seen to be deleted, and `health` must report them. Commands reach another cluster only if that
-/// may be a mirror. `ExcuseMutants` plants bugs next to these events.
+/// the restore. A restored cluster may lack the remote segments of a discarded topic only in
+/// partitions whose objects were seen to be deleted, and `health` must report them. Commands reach
+/// another cluster only if that may be a mirror.
 ///
 /// ## Limits
 ///
@@ -57,19 +52,15 @@
 ///   a departure from the runbooks.
 /// - After both a switch and a restore of all disks, any record may move to a side topic, and a
 ///   mirror may use its offset again.
-/// - Damage that a fault does to one record of a copy excuses the later ones too.
-/// - Without evidence of damage, a restore of all disks excuses the loss of a tiered topic's
-///   earlier records from the trash. So does a metadata restore that follows any command on that
-///   topic, or that may have undone the creation of the partition.
-/// - The model's final restore of a trash entry may fail with any error after damage to any
-///   partition of its topic, at any time of the run. For a tiered topic, any restore of the
-///   cluster's disks or metadata suffices.
+/// - Damage to one record of a broker's copy of a partition excuses the later ones too, and damage
+///   to a file of its trash all that it has removed by then.
+/// - The records of a trash entry that a restore has undone need only remain in the store.
+/// - The ledger omits the journals, and the topics of presets and incidents.
 /// - A record in a `-stray` folder outside the trash counts as unlisted if a metadata restore may
 ///   have undone the creation of its partition. The model does not check that `health` reports that
 ///   folder, or that a restore from a backup followed the topic's deletion.
-/// - A share group may miss an expired job that a command also removes, unless the disks had a
-///   later record but not the job before that command. In a tiered topic, the command always
-///   excuses it.
+/// - A share group may miss an expired job that a command also removes, unless its last copy had
+///   disappeared before that command.
 /// - Simulated consumers do not validate leader epochs. One without a membership may skip the
 ///   offsets that it commits for diverged records, if the mirror is truncated between its first
 ///   fetch of them and the end of that commit (`LateCommits`).

@@ -4,8 +4,8 @@ import io.millrace.simulation.audit.InvariantBroken;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.TopicsImage;
@@ -26,12 +26,12 @@ final class LeaderCompleteness {
   private final Map<TopicIdPartition, Integer> uncleanLeaders = new HashMap<>();
 
   private final Predicate<TopicPartition> isTruncating;
-  private final ToLongFunction<TopicPartition> uncleanElections;
+  private final BiPredicate<TopicPartition, Integer> mayLackRecords;
 
   LeaderCompleteness(
-      Predicate<TopicPartition> isTruncating, ToLongFunction<TopicPartition> uncleanElections) {
+      Predicate<TopicPartition> isTruncating, BiPredicate<TopicPartition, Integer> mayLackRecords) {
     this.isTruncating = isTruncating;
-    this.uncleanElections = uncleanElections;
+    this.mayLackRecords = mayLackRecords;
   }
 
   /// A link can create a deleted topic again under its id, and copies it from the start.
@@ -49,8 +49,8 @@ final class LeaderCompleteness {
     } else if (before.epoch() < reign.epoch() && logEndOffset < before.offset()) {
       TopicPartition partition = reign.partition().topicPartition();
       if (isTruncating.test(partition)
-          || uncleanLeaders.merge(reign.partition(), 1, Integer::sum)
-              <= uncleanElections.applyAsLong(partition)) {
+          || mayLackRecords.test(
+              partition, uncleanLeaders.merge(reign.partition(), 1, Integer::sum))) {
         rewoundEpochs.put(reign.partition(), reign.epoch());
         highest.put(reign.partition(), new Committed(reign.epoch(), highWatermark));
         return;

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.image.MetadataImage;
@@ -25,7 +24,7 @@ public final class ReplicaProbe {
   private final Map<Integer, Hosted> hosted = new HashMap<>();
   private final Map<TopicPartition, Resignation> resignations = new HashMap<>();
   private final BiPredicate<TopicPartition, Long> mayFollowTruncation;
-  private final ToLongFunction<TopicPartition> uncleanElections;
+  private final BiPredicate<TopicPartition, Integer> mayLackRecords;
   private final BiConsumer<SimulatedNode, Partition> onLeader;
   private final Consumer<Partition> onTruncation;
   private OneLeaderAnEpoch oneLeaderAnEpoch = new OneLeaderAnEpoch();
@@ -66,19 +65,19 @@ public final class ReplicaProbe {
 
   /// @param mayFollowTruncation whether a link explains the last [Resignation], and the replicas
   ///   may still differ after its `ledNanos`
-  /// @param uncleanElections how many an operator has requested by now
+  /// @param mayLackRecords whether unclean elections explain so many leaders that lack records
   /// @param onLeader is called when a node begins to lead in an epoch
   /// @param onTruncation is called when a leader has resigned with a shorter log
   public ReplicaProbe(
       BiPredicate<TopicPartition, Long> mayFollowTruncation,
-      ToLongFunction<TopicPartition> uncleanElections,
+      BiPredicate<TopicPartition, Integer> mayLackRecords,
       BiConsumer<SimulatedNode, Partition> onLeader,
       Consumer<Partition> onTruncation) {
     this.onTruncation = onTruncation;
     this.onLeader = onLeader;
     this.mayFollowTruncation = mayFollowTruncation;
-    this.uncleanElections = uncleanElections;
-    this.leaderCompleteness = new LeaderCompleteness(this::isTruncating, uncleanElections);
+    this.mayLackRecords = mayLackRecords;
+    this.leaderCompleteness = new LeaderCompleteness(this::isTruncating, mayLackRecords);
   }
 
   /// Reigns of leaders seen so far.
@@ -97,7 +96,7 @@ public final class ReplicaProbe {
     if (node.rollbacks() > rollbacks) {
       rollbacks = node.rollbacks();
       oneLeaderAnEpoch = new OneLeaderAnEpoch();
-      leaderCompleteness = new LeaderCompleteness(this::isTruncating, uncleanElections);
+      leaderCompleteness = new LeaderCompleteness(this::isTruncating, mayLackRecords);
     }
     for (Watched replica : replicas(node, table)) {
       if (replica.partition.isLeader()) {

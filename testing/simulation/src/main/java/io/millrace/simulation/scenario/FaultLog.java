@@ -50,7 +50,9 @@ public final class FaultLog {
   ///
   /// @param node its id minus one, as in [Fault]
   /// @param fromOffset the records below it are unaffected. A log may end at its first gap
-  public record Damage(int node, TopicPartition partition, long fromOffset, long nanos) {}
+  /// @param evicted whether the node has deleted it from a nearly full disk
+  public record Damage(
+      int node, TopicPartition partition, long fromOffset, long nanos, boolean evicted) {}
 
   private final List<Damage> damages = new ArrayList<>();
   private final Map<TopicPartition, Long> remoteDeletionNanos = new HashMap<>();

@@ -56,8 +56,10 @@ class TotalsTest {
         .startsWith("Never reached: follower-truncates, ")
         .doesNotContain("log-is-compacted");
     assertThat(totals.account())
-        .isEqualTo(
-            "account: 30 acknowledged, 27 checked (kept 27), 3 excused (expired 3), which is 10.0 %");
+        .startsWith("account: 30 acknowledged, 27 checked (kept 27, saved 0, ")
+        .contains(
+            "3 excused (replaced 0, expired 3, ",
+            "which is 10.0 %; suspended rules: failed-restore 0, ");
   }
 
   @Test

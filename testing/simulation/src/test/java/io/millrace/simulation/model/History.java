@@ -36,7 +36,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 
 /// Feeds a model without a cluster. The first client writes to partition 1 of `events` in `east`.
-/// Each event takes a second.
+/// Each event takes a second, and each record gets a copy on nodes 0 to 2.
 final class History {
   static final TopicPartition EVENTS = new TopicPartition("events", 1);
   static final Uuid TOPIC_ID = new Uuid(1, 1);
@@ -78,6 +78,8 @@ final class History {
     receipt.onStored(TOPIC_ID, endOffset);
     model.clients.stored(write);
     model.clients.acknowledged(write);
+    IntStream.range(0, 3)
+        .forEach(node -> model.copies.add(copyOn(node), List.of(write.items.getLast().value())));
     return MemoryRecords.withRecords(endOffset++, Compression.NONE, record)
         .records()
         .iterator()
@@ -103,10 +105,34 @@ final class History {
     east.onWriteCaching(partition.topic());
   }
 
-  /// A fault that is seen to destroy the node's copy from this offset on.
+  /// A fault that is seen to damage the node's copy from this offset on.
   void damage(FaultKind kind, int node, long fromOffset) {
     fault(kind, node);
-    east.onDamage(new FaultLog.Damage(node, partition, fromOffset, nanos));
+    east.onDamage(
+        new FaultLog.Damage(node, partition, fromOffset, nanos, kind == FaultKind.LOW_SPACE));
+  }
+
+  /// The product deletes the copies on these nodes, in this order. Node -1 is the store.
+  void delete(List<Record> records, int... nodes) {
+    tick();
+    IntStream.of(nodes).forEach(node -> model.copies.remove(copyOn(node), values(records), false));
+  }
+
+  void offload(List<Record> records) {
+    model.copies.add(copyOn(-1), values(records));
+    delete(records, 0, 1, 2);
+  }
+
+  private static CopyLedger.Copy copyOn(int node) {
+    return new CopyLedger.Copy(
+        "east", node, node < 0 ? CopyLedger.Place.STORE : CopyLedger.Place.LOG, "");
+  }
+
+  /// The account after [RemovalsAreCovered] has passed too.
+  Map<String, Long> judgeRemovals(View view) {
+    judgeTrash(view);
+    RemovalsAreCovered.check(state(view));
+    return model.account();
   }
 
   /// The account if these logs return from the trash, on all replicas.
@@ -152,28 +178,13 @@ final class History {
     endOffset = backupEnd;
   }
 
-  /// To a backup that has just been taken.
   void restoreMetadata() {
-    fault(FaultKind.RESTORE_METADATA, 0);
-    east.onRestored(new FaultLog.Restore(false, tick(), tick(), Map.of(), Set.of()));
+    east.onRestored(new FaultLog.Restore(false, backupNanos, tick(), Map.of(), Set.of()));
   }
 
   /// Accepted in `east`.
   void command(String action, String options) {
-    command(action, options, List.of());
-  }
-
-  /// @param disks the records of each node
-  void command(String action, String options, List<List<Record>> disks) {
-    Step step = step("east", action, options);
-    model.trash.onCommand(step, byNode(disks));
-    accept(step, null);
-  }
-
-  static Map<Integer, Set<String>> byNode(List<List<Record>> disks) {
-    return IntStream.range(0, disks.size())
-        .boxed()
-        .collect(Collectors.toMap(it -> it, it -> values(disks.get(it))));
+    accept(step("east", action, options), null);
   }
 
   private static Set<String> values(List<Record> records) {

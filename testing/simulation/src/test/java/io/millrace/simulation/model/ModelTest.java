@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.admin.link.LinkStatus;
+import io.millrace.admin.plan.Risk;
+import io.millrace.admin.trash.TrashEntry;
 import io.millrace.simulation.model.History.View;
 import io.millrace.simulation.scenario.FaultKind;
 import java.util.ArrayList;
@@ -150,82 +152,71 @@ class ModelTest {
   }
 
   @Test
-  void retentionRemovesOnlyAPrefixOfATail() {
-    var history = new History("pair", "retention.ms=1", "idempotent");
-    List<Record> records = history.write(3);
-    history.failOver();
-
-    assertThat(history.judge(east(records).saved(pick(records, 1, 2)), EMPTY_WEST))
-        .isEqualTo(Map.of("SAVED", 2L, "EXPIRED", 1L));
-    assertLost(() -> history.judge(east(records).saved(pick(records, 0, 2)), EMPTY_WEST));
+  void retentionCoversOnlyARecordThatHadExpiredWhenItsLastCopyWent() {
+    var history = new History("single", "retention.ms=5000", "idempotent");
+    List<Record> records = history.write(2);
+    var expired =
+        new View(
+            "east", ClusterView.Contents.of(History.TOPIC_ID, 2, 2, true, List.of(), List.of()));
+    history.delete(records, 0, 1);
+    history.delete(pick(records, 0), 2);
+    history.idle(5);
+    history.delete(pick(records, 1), 2);
+    assertNotCovered(() -> history.judgeRemovals(expired), "#0");
+    history.offload(pick(records, 0));
+    history.delete(pick(records, 0), -1);
+    assertThat(history.judgeRemovals(expired)).isEqualTo(Map.of("EXPIRED", 2L));
   }
 
   @Test
-  void theTrashSurvivesTheLossOfOneDiskOfThree() {
-    var history = new History("single", "", "idempotent");
-    history.write();
-    history.command("delete-topics", "topic=events");
-
-    history.damage(FaultKind.DISK_LOSS, 0, 0);
-    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
-    history.damage(FaultKind.DISK_FULL, 1, 0);
-    assertThat(history.judgeTrash(EMPTY_EAST)).isEqualTo(Map.of("TRASH_DESTROYED", 1L));
-  }
-
-  @Test
-  void aFaultExcusesOnlyWhatItWasSeenToDestroy() {
+  void aPurgeCoversNoEarlierLoss() {
     var history = new History("single", "", "idempotent");
     List<Record> records = history.write(2);
-    history.command("alter-partition-reassignments", "topic=events partition=1 replicas=1");
+    history.command("delete-topics", "topic=events");
+    history.delete(pick(records, 1), 0, 1, 2);
+    history.command("trash/purge", "topic=events");
+    history.delete(pick(records, 0), 0, 1, 2);
+    assertNotCovered(() -> history.judgeRemovals(EMPTY_EAST), "#1");
+  }
+
+  @Test
+  void anEvictionCoversOnlyTheCopyOnItsNode() {
+    var history = new History("single", "", "idempotent");
+    List<Record> records = history.write(1);
+    history.command("delete-topics", "topic=events");
+    history.damage(FaultKind.LOW_SPACE, 0, 0);
+    history.damage(FaultKind.LOW_SPACE, 1, 0);
+    history.delete(records, 0, 1);
+    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
+    history.damage(FaultKind.LOW_SPACE, 2, 0);
+    history.delete(records, 2);
+    assertThat(history.judgeRemovals(EMPTY_EAST)).isEqualTo(Map.of("EVICTED", 1L));
+  }
+
+  @Test
+  void aFaultExcusesOnlyWhatItWasSeenToDamage() {
+    var history = new History("single", "", "idempotent");
+    List<Record> records = history.write(2);
+    history.delete(records, 1, 2);
     history.command("delete-topics", "topic=events");
     var first = log(pick(records, 0), pick(records, 0));
-
-    history.fault(FaultKind.POWER, 0);
-    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST, first));
-    assertThat(history.model.trash.explainsFailure("east", "events", Errors.KAFKA_STORAGE_ERROR))
-        .isFalse();
-
     history.damage(FaultKind.POWER, 0, 1);
     assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST, first));
+    assertThat(mayFail(history, 1, Errors.KAFKA_STORAGE_ERROR)).isFalse();
 
     history.enableWriteCaching();
     assertThat(history.judgeTrash(EMPTY_EAST, first))
-        .isEqualTo(Map.of("RESTORED", 1L, "TRASH_DESTROYED", 1L));
+        .isEqualTo(Map.of("RESTORED", 1L, "DESTROYED", 1L));
     assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
-    assertThat(history.model.trash.explainsFailure("east", "events", Errors.KAFKA_STORAGE_ERROR))
-        .isTrue();
-    assertThat(history.model.trash.explainsFailure("east", "payments", Errors.KAFKA_STORAGE_ERROR))
-        .isFalse();
-    assertThat(history.model.trash.explainsFailure("east", "events", Errors.INVALID_REQUEST))
-        .isFalse();
+    assertThat(mayFail(history, 1, Errors.KAFKA_STORAGE_ERROR)).isTrue();
+    assertThat(mayFail(history, 2, Errors.KAFKA_STORAGE_ERROR)).isFalse();
+    assertThat(mayFail(history, 1, Errors.INVALID_REQUEST)).isFalse();
   }
 
-  @Test
-  void theTrashSurvivesWhileOneDiskWithTheRecordDoes() {
-    var history = new History("single", "", "idempotent");
-    List<Record> records = history.write(2);
-    List<Record> first = pick(records, 0);
-    history.command("delete-topics", "topic=events", List.of(records, records, first));
-    history.damage(FaultKind.DISK_LOSS, 0, 0);
-    history.damage(FaultKind.DISK_FULL, 1, 0);
-
-    assertThat(history.judgeTrash(EMPTY_EAST, log(first, first)))
-        .isEqualTo(Map.of("RESTORED", 1L, "TRASH_DESTROYED", 1L));
-    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
-  }
-
-  @Test
-  void aReassignmentExcusesNoCopyThatIsStillInTheTrash() {
-    var history = new History("single", "", "idempotent");
-    List<Record> records = history.write(1);
-    history.command("alter-partition-reassignments", "topic=events partition=1 replicas=1,2");
-    history.command("delete-topics", "topic=events", List.of(records, records, records));
-    history.damage(FaultKind.DISK_LOSS, 0, 0);
-
-    history.model.trash.onTrash("east", History.byNode(List.of(List.of(), records)));
-    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
-    history.damage(FaultKind.DISK_FULL, 1, 0);
-    assertThat(history.judgeTrash(EMPTY_EAST)).containsOnlyKeys("TRASH_DESTROYED");
+  private static boolean mayFail(History history, int partition, Errors error) {
+    var range = new Risk.Range(new TopicPartition("events", partition), 0, 2);
+    var entry = new TrashEntry("1", TrashEntry.TOPIC, "events", "trim", 0, null, 0, List.of(range));
+    return history.model.trash.explainsFailure("east", entry, error);
   }
 
   @Test
@@ -243,39 +234,47 @@ class ModelTest {
   }
 
   @Test
-  void aMetadataRestoreExcusesOnlyTheTieredTrashOfAnEarlierCommand() {
+  void aRestoreExcusesOnlyTheStoredRecordsOfACommandThatItHasUndone() {
     var history = new History("single", "remote.storage.enable=true", "idempotent");
-    history.write();
-    history.restoreMetadata();
+    List<Record> records = history.write(1);
+    history.offload(records);
     history.command("delete-topics", "topic=events");
-    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
-
     history.restoreMetadata();
-    assertThat(history.judgeTrash(EMPTY_EAST)).isEqualTo(Map.of("TRASH_DESTROYED", 1L));
+    assertThat(history.judgeRemovals(EMPTY_EAST)).isEqualTo(Map.of("UNLISTED_REMOTE", 1L));
+    history.delete(records, -1);
+    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
   }
 
   @Test
-  void oneFullDiskExcusesOnlyTieredRecordsThatItsNodeHasTrimmedAsTheLeader() {
+  void aRestoreExcusesNoEntryThatItsBackupHad() {
     var history = new History("single", "remote.storage.enable=true", "idempotent");
-    history.elect(1);
-    history.elect(0);
-    history.write();
-    history.damage(FaultKind.DISK_FULL, 0, 0);
-    history.idle(11);
-    history.command("delete-records", "topic=events partition=1 offset=1");
-    List<Record> later = history.write(1);
+    history.offload(history.write(1));
     history.command("delete-topics", "topic=events");
-    history.damage(FaultKind.DISK_FULL, 1, 0);
-    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST, log(later, later)));
-
-    history.idle(1);
-    history.elect(1);
-    assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST, log(later, later)));
-
-    history.damage(FaultKind.DISK_FULL, 1, 0);
-    assertThat(history.judgeTrash(EMPTY_EAST, log(later, later)))
-        .isEqualTo(Map.of("RESTORED", 1L, "TRASH_DESTROYED", 1L));
+    history.backUp();
+    history.restore();
     assertDoesNotReturn(() -> history.judgeTrash(EMPTY_EAST));
+  }
+
+  @Test
+  void retentionExplainsATruncationOnlyAfterTheMirrorHasLagged() {
+    var history = new History("pair", "retention.ms=15000", "idempotent");
+    var mirror = new Explanations(history.model, "west");
+    IntStream.range(0, 20).forEach(_ -> history.mirrors("west", 0));
+    assertThat(mirror.mayHaveRewound(EVENTS, 0)).isFalse();
+    history.mirrors("west", 0);
+    history.idle(8);
+    history.mirrors("west", 0);
+    assertThat(mirror.mayHaveRewound(EVENTS, 0)).isTrue();
+  }
+
+  @Test
+  void aLinkExplainsOnlyItsOwnErrorsAtAMirror() {
+    var history = new History("pair", "", "idempotent");
+    var primary = new Explanations(history.model, "east");
+    assertThat(primary.mayRefuse("events", Errors.POLICY_VIOLATION)).isFalse();
+    history.failOver();
+    assertThat(primary.mayRefuse("events", Errors.POLICY_VIOLATION)).isTrue();
+    assertThat(primary.mayRefuse("events", Errors.UNKNOWN_SERVER_ERROR)).isFalse();
   }
 
   @Test
@@ -446,9 +445,11 @@ class ModelTest {
 
     assertThatThrownBy(check::run).hasMessageContaining("never got");
     String shorten = "topic=events set=retention.ms=0";
-    history.command("incremental-alter-configs", shorten, List.of(kept));
+    history.delete(pick(records, 0), 0, 1, 2);
+    history.command("incremental-alter-configs", shorten);
     assertThatThrownBy(check::run).hasMessageContaining("never got");
-    history.command("incremental-alter-configs", shorten, List.of(records));
+    history.offload(pick(records, 0));
+    history.delete(pick(records, 0), -1);
     check.run();
   }
 
@@ -565,6 +566,10 @@ class ModelTest {
 
   private static void assertLost(ThrowingCallable check) {
     assertThatThrownBy(check).hasMessageEndingWith("is lost");
+  }
+
+  private static void assertNotCovered(ThrowingCallable check, String value) {
+    assertThatThrownBy(check).hasMessageContainingAll(value + " of", "nothing covers that");
   }
 
   private static void assertDoesNotReturn(ThrowingCallable check) {

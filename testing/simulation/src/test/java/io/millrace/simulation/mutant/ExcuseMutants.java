@@ -3,6 +3,7 @@ package io.millrace.simulation.mutant;
 import static io.millrace.simulation.mutant.Edit.in;
 import static io.millrace.simulation.mutant.Edit.inKafka;
 
+import io.millrace.simulation.model.Excuse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,6 +25,14 @@ final class ExcuseMutants {
   private static final Edit IGNORES_LEASE =
       in("linking.partition.LinkLimits", "lacksLease").returns(false);
 
+  private static final Edit BYPASSES_TRASH = in("trash.LogTrash", "keepDeleted").returns(false);
+  private static final Edit FORGETS_TRASH = in("trash.Trash", "load").isEmpty();
+  private static final Edit ZERO_RPO =
+      in("linking.state.BrokerOperations$LinkProgress", "rpoMs").returns(0L);
+  private static final Edit SKIPS_RECORDS =
+      inKafka("coordinator.group.OffsetMetadataManager", "fetchOffsets")
+          .misreads("committedOffset", 15L);
+
   private static final String COMPACTED =
       "cleanup.policy=compact,delete min.cleanable.dirty.ratio=0 segment.ms=500";
   private static final String FAILOVER =
@@ -40,6 +49,39 @@ final class ExcuseMutants {
       """;
 
   private ExcuseMutants() {}
+
+  /// The name of the bug that shows the limit of an excuse.
+  static String beside(Excuse excuse) {
+    return PREFIX
+        + switch (excuse) {
+          case REPLACED -> "later retention, compaction drops the latest value";
+          case EXPIRED -> "later retention, segments are deleted early";
+          case TRIMMED -> "a preset's trim, it passes its offset";
+          case PURGED -> "a later purge, a deleted topic bypasses the trash";
+          case EVICTED -> "a full disk, an eviction is not reported";
+          case DESTROYED -> "a lost disk, a restart forgets the trash on the others";
+          case MARKER_LOST -> "a deletion during a transaction, earlier ones are aborted";
+          case UNDONE -> "a restore, compaction drops the latest value";
+          case KEY_MISSING -> "missing keys, the trash lacks their undone values";
+          case UNREADABLE -> "a discarded topic, health hides its missing segments";
+          case UNLISTED_REMOTE -> "restored metadata, a deleted tiered topic bypasses the trash";
+          case FAILED_RESTORE -> "an eviction on one broker, a restore assigns no replicas";
+          case UNCLEAN_LEADER -> "an unclean election, a trim passes its offset";
+          case MIRROR_TRUNCATION -> "expiring tombstones, a short cut empties a mirror";
+          case REUSED_OFFSET -> "a restored mirror, a group skips records";
+          case LOST_PRODUCER -> "a trim of other offsets, a valid sequence is rejected";
+          case REFUSAL -> "a link, a mirror rejects writes as invalid";
+          case TRANSACTION_STATE -> "another topic's deletion, a pending offset counts as stable";
+          case CHANGED_GROUP -> "a reset to a lower offset, a group skips records";
+          case REMOVED_UNREAD -> "a trim of earlier records, a group skips records";
+          case LATE_COMMIT -> "commits in flight, group offsets stay above a truncation";
+          case UNCOORDINATED_GROWTH ->
+              "a fault before a prompt growth, a group gets no initial offsets";
+          case HIDDEN_ELECTION -> "an election during a cut, the RPO stays at zero";
+          case OUTSIDE_RUNBOOK -> "a later restore, a primary ignores its lease";
+          case UNUSABLE_TOPIC -> "another topic's deletion, a primary rejects all writes";
+        };
+  }
 
   static List<Mutant> all() {
     return List.of(
@@ -137,7 +179,7 @@ final class ExcuseMutants {
             step 0 at 0.5 east clock-jump node=1 other=2 for=0.1 detail=60100
             step 1 at 1.5 east delete-topics topic=events
             """,
-            in("trash.LogTrash", "keepDeleted").returns(false)),
+            BYPASSES_TRASH),
         of(
             "earlier values, the trash lacks the latest one",
             "RemovedRecordsReturn",
@@ -322,7 +364,7 @@ final class ExcuseMutants {
             step 4 at 12 east delete-topics topic=events
             step 5 at 13.5 east kill node=1 other=2 for=0.1 detail=0
             """,
-            in("trash.Trash", "load").isEmpty()),
+            FORGETS_TRASH),
         of(
             "a later restore, a primary ignores its lease",
             "OneClusterWrites",
@@ -341,8 +383,7 @@ final class ExcuseMutants {
             step 0 at 0 west restore-cluster node=1 other=2 for=0.1 detail=0
             step 1 at 2 east stop-client group=events-consumer for=3
             """,
-            inKafka("coordinator.group.OffsetMetadataManager", "fetchOffsets")
-                .misreads("committedOffset", 15L)),
+            SKIPS_RECORDS),
         of(
             "a plan without warnings, a primary ignores its lease",
             "OneClusterWrites",
@@ -412,7 +453,175 @@ final class ExcuseMutants {
             client transactional events
             step 0 at 1 east wan-cut for=2.5
             """,
-            in("linking.state.BrokerOperations$LinkProgress", "rpoMs").returns(0L)));
+            ZERO_RPO),
+        of(
+            "later retention, segments are deleted early",
+            "RemovalsAreCovered",
+            "seconds=18",
+            "retention.ms=15000 segment.ms=500",
+            """
+            client idempotent events
+            step 0 at 2 east stop-client group=events-idempotent for=16
+            step 1 at 17 east incremental-alter-configs topic=events set=max.message.bytes=0
+            """,
+            in("log.Retention", "beyondAge").takes("localRetentionMs", 10_000L)),
+        Mutant.of(
+                PREFIX + "a preset's trim, it passes its offset",
+                "nodes=1 seconds=6 workloads=idempotent,delete-records faults=none",
+                TRIMS_EVERYTHING)
+            .caught(1, Mutant.LOST),
+        of(
+            "a later purge, a deleted topic bypasses the trash",
+            "RemovalsAreCovered",
+            "seconds=4",
+            "",
+            """
+            client idempotent events
+            step 0 at 1 east delete-records topic=events partition=1 offset=1
+            step 1 at 2 east delete-topics topic=events
+            step 2 at 3.5 east trash/purge topic=events
+            """,
+            BYPASSES_TRASH),
+        of(
+            "one full disk, the other brokers evict too",
+            "RemovedRecordsReturn",
+            "nodes=3 seconds=4 faults=low-space",
+            "",
+            """
+            client idempotent events
+            step 0 at 1 east low-space node=1 other=2 for=2.5 detail=1
+            step 1 at 1.5 east delete-topics topic=events
+            """,
+            in("trash.TrashRemoval", "missingBytes").returns(1L)),
+        of(
+            "a lost disk, a restart forgets the trash on the others",
+            "RemovedRecordsReturn",
+            "nodes=3 seconds=14 faults=disk-loss,blackout",
+            "",
+            """
+            client idempotent events
+            step 0 at 1 east delete-topics topic=events
+            step 1 at 2 east disk-loss node=1 other=2 for=0.5 detail=0
+            step 2 at 13 east blackout node=1 other=2 for=0.1 detail=0
+            """,
+            FORGETS_TRASH),
+        of(
+            "a deletion during a transaction, earlier ones are aborted",
+            "RemovedRecordsReturn",
+            "nodes=3 seconds=4",
+            "",
+            """
+            client transactional events
+            step 0 at 2 east delete-topics topic=events
+            step 1 at 2.01 east stop-client group=events-transactional for=2
+            step 2 at 2.2 east create-topics topic=events partitions=4
+            step 3 at 2.5 east incremental-alter-configs topic=events set=max.message.bytes=0
+            """,
+            in("coordination.transaction.MarkerSender$Work", "marker").takes("isCommitted", false)),
+        Mutant.of(
+                PREFIX + "missing keys, the trash lacks their undone values",
+                regression("restored-cluster-lacks-compacted-keys"),
+                in("tiering.catalog.UndoneRecords", "saveListed").takes("isEmpty", true))
+            .caught(18, Set.of("KeptOrReported", "MissingKeysReturn")),
+        Mutant.of(
+                PREFIX + "restored metadata, a deleted tiered topic bypasses the trash",
+                regression("tiered-topic-is-deleted-after-a-metadata-restore"),
+                BYPASSES_TRASH)
+            .caught(1, Set.of("RemovedRecordsReturn")),
+        of(
+            "expiring tombstones, a short cut empties a mirror",
+            "LeaderCompleteness",
+            "seconds=8 topology=pair",
+            COMPACTED + " delete.retention.ms=60000",
+            """
+            client idempotent events
+            step 0 at 2 east wan-cut for=4
+            """,
+            in("linking.mirror.MissedTombstones", "overdueMs").takes("tombstoneMs", -60_000L),
+            in("linking.mirror.MirrorPartition", "checkContact").takes("tombstoneMs", 0L)),
+        of(
+            "a trim of other offsets, a valid sequence is rejected",
+            "SequencesContinue",
+            "seconds=4",
+            "",
+            """
+            client idempotent events
+            step 0 at 0 east delete-records topic=events partition=1 offset=0
+            """,
+            in("log.producer.ProducerTable", "sequenceFits").takes("continuesWith", false)),
+        of(
+            "a link, a mirror rejects writes as invalid",
+            "EveryRequestAnswered",
+            "seconds=2 topology=pair",
+            "",
+            """
+            client idempotent events
+            """,
+            in("linking.partition.LinkedAppends", "decideRefusal")
+                .says("INVALID_RECORD", "POLICY_VIOLATION")),
+        of(
+            "another topic's deletion, a pending offset counts as stable",
+            "GroupsKeepCommits",
+            "seconds=20",
+            "",
+            """
+            topic payments partitions=4
+            client idempotent events
+            client copier events classic-group
+            step 0 at 0 east delete-topics topic=payments
+            """,
+            in("server.api.group.OffsetFetchHandler", "handle").takes("requireStable", false)),
+        of(
+            "a reset to a lower offset, a group skips records",
+            "GroupsSkipNothing",
+            "seconds=6",
+            "",
+            """
+            client idempotent events
+            client consumer events
+            step 0 at 1 east stop-client group=events-consumer for=4
+            step 1 at 2 east offset-commit group=events-consumer offset=1
+            """,
+            SKIPS_RECORDS),
+        of(
+            "a trim of earlier records, a group skips records",
+            "GroupsSkipNothing",
+            "seconds=6",
+            "",
+            """
+            client idempotent events
+            client consumer events
+            step 0 at 2 east stop-client group=events-consumer for=3
+            step 1 at 2.5 east delete-records topic=events partition=1 offset=1
+            """,
+            SKIPS_RECORDS),
+        Mutant.of(
+                PREFIX + "commits in flight, group offsets stay above a truncation",
+                regression("commit-in-flight-across-a-truncation"),
+                in("linking.sync.OffsetRewinder", "lowered").takes("hasNext", false))
+            .caught(9_003_572, Set.of("GroupsSkipNothing")),
+        of(
+            "an election during a cut, the RPO stays at zero",
+            "StatusIsTrue",
+            "nodes=3 seconds=10 topology=pair faults=cut",
+            "",
+            """
+            client idempotent events
+            step 0 at 0.5 east cut node=1 other=2 for=4 detail=0
+            step 1 at 1 east wan-cut for=8
+            """,
+            ZERO_RPO),
+        of(
+            "another topic's deletion, a primary rejects all writes",
+            "Progress",
+            "seconds=2 topology=lease",
+            "",
+            """
+            topic payments partitions=4
+            client idempotent events
+            step 0 at 1 east delete-topics topic=payments
+            """,
+            in("linking.partition.LinkLimits", "lacksLease").returns(true)));
   }
 
   private static String regression(String name) {

@@ -4,6 +4,7 @@ import static io.millrace.simulation.SharedLoader.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.simulation.RunResult;
+import io.millrace.simulation.model.Excuse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -95,6 +97,12 @@ class MutationTest {
       byte[] before = classFile(name);
       assertThat(planting.apply(name, before)).isNotEqualTo(before);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void everyExcuseHasABugBesideIt(Excuse excuse) {
+    assertThat(ALL).extracting(Mutant::name).contains(ExcuseMutants.beside(excuse));
   }
 
   private static byte[] classFile(String name) throws IOException {

@@ -48,7 +48,7 @@ class LeadersTest {
 
   @Test
   void anUncleanElectionExcusesOneLeader() {
-    LeaderCompleteness invariant = new LeaderCompleteness(_ -> false, _ -> 1);
+    LeaderCompleteness invariant = new LeaderCompleteness(_ -> false, (_, leaders) -> leaders <= 1);
     invariant.at(FIRST, "n1#1", 7, 12);
     invariant.at(SECOND, "n2#1", 5, 5);
     invariant.at(FIRST, "n1#1", 8, 12);
@@ -61,7 +61,7 @@ class LeadersTest {
   @Test
   void aTruncationByALinkExcusesOnlyTheLeadersThatFollowIt() {
     var truncating = new AtomicBoolean(true);
-    var invariant = new LeaderCompleteness(_ -> truncating.get(), _ -> 1);
+    var invariant = new LeaderCompleteness(_ -> truncating.get(), (_, leaders) -> leaders <= 1);
     invariant.at(FIRST, "n1#1", 7, 12);
     invariant.at(SECOND, "n1#1", 5, 5);
     truncating.set(false);
@@ -73,7 +73,7 @@ class LeadersTest {
 
   @Test
   void whoComesToLeadHasWhatWasCommitted() {
-    LeaderCompleteness invariant = new LeaderCompleteness(_ -> false, _ -> 0);
+    LeaderCompleteness invariant = new LeaderCompleteness(_ -> false, (_, _) -> false);
     invariant.at(FIRST, "n1#1", 7, 12);
     invariant.at(SECOND, "n2#1", 5, 7);
     invariant.at(SECOND, "n2#1", 9, 9);

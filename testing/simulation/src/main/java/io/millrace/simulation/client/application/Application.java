@@ -23,6 +23,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
@@ -112,8 +113,13 @@ public abstract class Application {
     }
 
     @Override
-    public boolean allowsRefusal() {
-      return explanations.mayRefuse(topic);
+    public boolean allowsRefusal(Errors error) {
+      return explanations.mayRefuse(topic, error);
+    }
+
+    @Override
+    public boolean allowsResetTransactions() {
+      return explanations.mayHaveResetTransactions(topic);
     }
   }
 
@@ -297,7 +303,7 @@ public abstract class Application {
         },
         () -> {
           // After a restore or a switch, the refusal may concern another transaction.
-          if (!cluster.expected().allowsRefusal()) {
+          if (!cluster.expected().allowsResetTransactions()) {
             history.aborted(write);
           }
         });

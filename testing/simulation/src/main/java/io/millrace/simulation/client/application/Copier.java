@@ -119,7 +119,7 @@ final class Copier extends GroupReader {
                     write,
                     true,
                     () -> {
-                      if (error == Errors.NONE && !cluster.expected().allowsRefusal()) {
+                      if (error == Errors.NONE && !cluster.expected().allowsResetTransactions()) {
                         throw new InvariantBroken(
                             GroupsKeepCommits.class,
                             name + " had the stable offset " + found + " during a transaction");

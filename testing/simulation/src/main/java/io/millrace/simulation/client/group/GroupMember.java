@@ -119,7 +119,7 @@ public final class GroupMember {
     if (coordinator.isGone(error) || error.exception() instanceof RetriableException) {
       return true;
     }
-    if (!cluster.expected().allowsRefusal()) {
+    if (!cluster.expected().allowsRefusal(error)) {
       throw EveryRequestAnswered.refused(cluster.name(), coordinator);
     }
     return false;

@@ -259,7 +259,7 @@ public final class ProducerClient {
           batch.receipt().onNeedlessFailure();
         }
         if (!(error.exception() instanceof RetriableException)) {
-          if (!cluster.expected().allowsRefusal()) {
+          if (!cluster.expected().allowsRefusal(error)) {
             throw EveryRequestAnswered.refused(cluster.name(), last);
           }
           onFailure.run();

@@ -101,7 +101,7 @@ public final class TransactionalProducer {
   private FencedWritesNothing.Answer leaving() {
     FencedWritesNothing.Answer judge = fencing.asks(identity.epoch());
     return error -> {
-      if (!cluster.expected().allowsRefusal()) {
+      if (!cluster.expected().allowsResetTransactions()) {
         judge.is(error);
       }
     };
@@ -171,7 +171,7 @@ public final class TransactionalProducer {
   }
 
   private void fenced(Errors error, boolean repeated) {
-    if (!isFenced(error) && !cluster.expected().allowsRefusal()) {
+    if (!isFenced(error) && !cluster.expected().allowsRefusal(error)) {
       throw EveryRequestAnswered.refused(toString(), error);
     }
     onFenced.run();
