@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// Three nodes of this process as a cluster, for the AOT cache. They serve a load of small
-/// requests, which yields the method profiles. Then each is stopped, and later killed, while
+/// Three nodes of this process as a cluster, for the AOT cache. They serve small requests and
+/// transactions, which yields the method profiles. Then each is stopped, and later killed, while
 /// another process writes keyed records. So a node has done all that a failover asks of it.
 ///
 /// The first class that the cache lacks makes the JVM open the jars before it. That holds an event
@@ -165,6 +165,8 @@ final class AotTrainCluster {
       node.put("default.replication.factor", "3");
       node.put("min.insync.replicas", "2");
       node.put("offsets.topic.num.partitions", "3");
+      node.put("transaction.state.log.num.partitions", "3");
+      node.put("group.initial.rebalance.delay.ms", "0");
       properties.add(node);
     }
   }

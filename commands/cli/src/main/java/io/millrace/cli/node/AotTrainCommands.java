@@ -29,7 +29,11 @@ public final class AotTrainCommands implements Callable<Integer> {
   /// Enough requests of one record for the nodes' JVM to optimize their path.
   private static final LoadShape LOAD = new LoadShape(100, 48, 24, 1_000);
 
+  /// Frequent commits, so that the transaction and group coordinators get many requests.
+  private static final LoadShape CHECKOUT = LoadShape.checkout(2, 6, 250, 10);
+
   private static final int LOAD_RATE = 2_000;
+  private static final int CHECKOUT_RATE = 50;
   private static final int LOAD_SECONDS = 5;
   private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(20);
 
@@ -61,7 +65,8 @@ public final class AotTrainCommands implements Callable<Integer> {
   }
 
   private int writeWhatComes() {
-    load();
+    load(LOAD, LOAD_RATE);
+    load(CHECKOUT, CHECKOUT_RATE);
     console.line("loaded");
     console.flush();
     command(
@@ -81,12 +86,12 @@ public final class AotTrainCommands implements Callable<Integer> {
   }
 
   /// The topic stays: its deletion would add 800 classes to the cache, and so to every start.
-  private void load() {
-    var load = new LoadRun(Map.of("bootstrap.servers", at), LOAD, "load-", LOAD_TIMEOUT);
+  private void load(LoadShape shape, int rate) {
+    var load = new LoadRun(Map.of("bootstrap.servers", at), shape, "load-", LOAD_TIMEOUT);
     try {
       load.createTopic(LoadRun.DEFAULT_REPLICAS, Map.of());
       load.connect(1);
-      console.note(load.run(LOAD_RATE, LOAD_SECONDS).description());
+      console.note(load.run(rate, LOAD_SECONDS).description());
     } catch (CommandFailure e) {
       console.failure(e);
     } finally {
