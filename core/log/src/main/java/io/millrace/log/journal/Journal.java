@@ -27,6 +27,8 @@ public final class Journal {
   /// Commits wait for one step of a wipe at most.
   private static final int WIPE_BYTES = 256 << 10;
 
+  private static final ByteBuffer ZEROS = ByteBuffer.allocate(WIPE_BYTES);
+
   private final DiskFile file;
   private final long id;
   private final long ringBytes;
@@ -61,9 +63,8 @@ public final class Journal {
     long ringBytes = bytes / MIN_BYTES * MIN_BYTES;
     DiskFile file = disk.open(directory.resolve(UNFINISHED));
     try {
-      ByteBuffer zeros = ByteBuffer.allocate(MIN_BYTES);
       for (long filled = 0; filled < ringBytes; ) {
-        file.write(zeros.clear(), Header.BYTES + filled);
+        file.write(ZEROS.slice(0, MIN_BYTES), Header.BYTES + filled);
         filled += MIN_BYTES;
         if (filled % FILL_SYNC_BYTES == 0) {
           file.sync();
@@ -205,7 +206,7 @@ public final class Journal {
     if (length <= 0) {
       return false;
     }
-    file.write(ByteBuffer.allocate((int) length), Header.BYTES + position);
+    file.write(ZEROS.slice(0, (int) length), Header.BYTES + position);
     file.sync();
     wipedBelow = from + length;
     return true;
