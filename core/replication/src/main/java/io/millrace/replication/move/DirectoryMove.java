@@ -226,16 +226,14 @@ final class DirectoryMove {
 
   /// The copy of a tiered log takes over what the original knows of its remote segments.
   private void beginAgain(PartitionLog log) throws IOException {
-    long[] start = {0};
-    @Nullable LogPrefix[] prefix = new LogPrefix[1];
-    partition.guarded(original -> {
-      start[0] = original.logStartOffset();
-      prefix[0] = original.tierable().prefix();
-    });
-    if (prefix[0] == null) {
-      log.truncateFullyAndStartAt(start[0]);
+    record Start(long offset, @Nullable LogPrefix prefix) {}
+    Start start =
+        partition.compute(
+            original -> new Start(original.logStartOffset(), original.tierable().prefix()));
+    if (start != null && start.prefix() instanceof LogPrefix prefix) {
+      log.tierable().beginBehind(prefix);
     } else {
-      log.tierable().beginBehind(prefix[0]);
+      log.truncateFullyAndStartAt(start == null ? 0 : start.offset());
     }
   }
 

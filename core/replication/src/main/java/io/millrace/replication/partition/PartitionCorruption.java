@@ -72,9 +72,11 @@ public final class PartitionCorruption {
           .maintain(
               replica.partition(),
               () -> {
-                maintained(log -> outcome[0] = log.repairs().begin(range, bytes, position, length));
-                if (outcome[0] instanceof RepairOutcome.Fits(var write)) {
-                  outcome[0] = write(write);
+                RepairOutcome begun =
+                    maintained(log -> log.repairs().begin(range, bytes, position, length));
+                if (begun != null) {
+                  outcome[0] =
+                      begun instanceof RepairOutcome.Fits(var write) ? write(write) : begun;
                 }
               });
     } catch (IOException e) {
@@ -87,30 +89,29 @@ public final class PartitionCorruption {
   /// A step under the guard, within [ReplicaHost#maintain]: nobody cuts the log meanwhile. Who is
   /// about to cut it waits, and nobody else may use the log then ([Replica#isUsable]), but a repair
   /// comes to its end first. Readers would be refused for good what is whole again.
-  private void maintained(LogOwner.LogStep step) throws IOException {
-    guard.run(_ -> {
-      if (replica.lifecycle().hasLog()) {
-        step.run(replica.log());
-      }
-    });
+  ///
+  /// @return null if the replica has no log
+  private <T> @Nullable T maintained(LogOwner.LogFunction<T> step) throws IOException {
+    return guard.step(_ -> replica.lifecycle().hasLog() ? step.apply(replica.log()) : null);
   }
 
   private RepairOutcome write(RangeWrite write) throws IOException {
-    RepairOutcome[] outcome = {RepairOutcome.GONE};
     try {
       write.run();
-      maintained(log -> {
-        long end = log.logEndOffset();
-        outcome[0] = write.finish();
-        LeaderReplica leader = replica.leader();
-        if (log.logEndOffset() > end && leader != null) {
-          leader.onEndRepaired();
-        }
-      });
+      RepairOutcome outcome =
+          maintained(log -> {
+            long end = log.logEndOffset();
+            RepairOutcome finished = write.finish();
+            LeaderReplica leader = replica.leader();
+            if (log.logEndOffset() > end && leader != null) {
+              leader.onEndRepaired();
+            }
+            return finished;
+          });
+      return outcome == null ? RepairOutcome.GONE : outcome;
     } finally {
       write.release();
     }
-    return outcome[0];
   }
 
   /// Whether a lost file began with deleted records, which no replica serves any more.
@@ -193,9 +194,8 @@ public final class PartitionCorruption {
   }
 
   private void endDamageOf(long segmentOffset) throws IOException {
-    List<CorruptRange> damage = new ArrayList<>();
-    maintained(log -> damage.addAll(log.damage()));
-    for (CorruptRange range : damage) {
+    List<CorruptRange> damage = maintained(log -> List.copyOf(log.damage()));
+    for (CorruptRange range : damage == null ? List.<CorruptRange>of() : damage) {
       if (range.segmentOffset() == segmentOffset) {
         endDamage(range);
       }
@@ -209,19 +209,18 @@ public final class PartitionCorruption {
   }
 
   private boolean tryToEndDamage(CorruptRange range) throws IOException {
-    @Nullable DamageEnd[] begun = new DamageEnd[1];
-    maintained(log -> begun[0] = log.repairs().beginDamageEnd(range));
-    DamageEnd end = begun[0];
+    DamageEnd end = maintained(log -> log.repairs().beginDamageEnd(range));
     if (end == null) {
       return true;
     }
     end.build();
-    boolean[] over = {true};
-    maintained(log -> {
-      over[0] = log.repairs().endDamage(range, end);
-      log.producers().onHighWatermark(replica.highWatermark());
-    });
-    return over[0];
+    Boolean isOver =
+        maintained(log -> {
+          boolean ended = log.repairs().endDamage(range, end);
+          log.producers().onHighWatermark(replica.highWatermark());
+          return ended;
+        });
+    return isOver == null || isOver;
   }
 
   private void tellReaders() {
