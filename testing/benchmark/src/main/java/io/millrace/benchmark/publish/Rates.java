@@ -47,7 +47,8 @@ final class Rates {
       return Optional.of("the broker fell behind");
     }
     double broker = run.value(Metric.CPU_PERCENT) * (1 - run.value(Metric.JIT_PERCENT) / 100);
-    double idle = cores - (broker + run.value(Metric.CLIENT_CPU_PERCENT)) / 100;
+    double others = run.value(Metric.CLIENT_CPU_PERCENT) + run.value(Metric.WAITING_CPU_PERCENT);
+    double idle = cores - (broker + others) / 100;
     return cores > 0 && idle < IDLE_CORES
         ? Optional.of("less than " + IDLE_CORES + " cores were idle")
         : Optional.empty();

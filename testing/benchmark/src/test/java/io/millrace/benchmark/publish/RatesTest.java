@@ -56,6 +56,7 @@ class RatesTest {
             Metric.P99_MS, rate <= capacity ? 5.0 : 2_000.0,
             Metric.CPU_PERCENT, 10.0,
             Metric.JIT_PERCENT, 0.0,
+            Metric.WAITING_CPU_PERCENT, 0.0,
             Metric.CLIENT_CPU_PERCENT, 10.0),
         0,
         "");
