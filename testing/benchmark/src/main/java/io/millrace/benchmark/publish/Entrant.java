@@ -78,8 +78,8 @@ final class Entrant implements Turns.Contestant {
   }
 
   @Override
-  public boolean reaches(double rate) {
-    return rates().reaches(rate);
+  public double capacity() {
+    return rates().capacity();
   }
 
   @Override

@@ -56,6 +56,7 @@ public final class PublishedRows {
   /// So that the consumers of a broker that waits for its turn leave it idle.
   private static final int FLEET_FETCH_WAIT_MS = 10_000;
 
+  private static final int ORDER_RATE = 500;
   private static final int RESTART_RATE = 250;
   private static final LoadShape EACH = LoadShape.checkout(24, 24, 250, 0);
 
@@ -68,7 +69,7 @@ public final class PublishedRows {
               Nodes.THREE,
               WITH_FLOOR,
               fleet(Map.of()),
-              380,
+              440,
               30,
               figures(CPU_MICROS_PER_RECORD, true, true)),
           new PublishedRow(
@@ -78,7 +79,7 @@ public final class PublishedRows {
               Nodes.THREE,
               DEFAULTS,
               fleet(Topic.DURABLE),
-              70,
+              90,
               3,
               figures(CPU_MICROS_PER_RECORD, true, false)),
           new PublishedRow(
@@ -87,20 +88,10 @@ public final class PublishedRows {
               EACH.description(),
               Nodes.THREE,
               BROKERS,
-              checkout(EACH, 500),
-              155,
+              new Paced(ORDER_RATE, trial -> new CheckoutLoad(trial, EACH, ORDER_RATE)),
+              170,
               16,
               figures(CPU_MICROS_PER_RECORD, false, false)),
-          new PublishedRow(
-              "checkout",
-              "",
-              LoadShape.CHECKOUT.description(),
-              Nodes.THREE,
-              BROKERS,
-              checkout(LoadShape.CHECKOUT, 33_334),
-              115,
-              6,
-              figures(CPU_MICROS_PER_RECORD, false, true)),
           new PublishedRow(
               "million",
               "records of 100 B in batches of 1,000",
@@ -108,7 +99,7 @@ public final class PublishedRows {
               Nodes.THREE,
               BROKERS,
               new Paced(Million.RATE, Million::paced),
-              140,
+              150,
               3,
               figures(CPU_SECONDS_PER_GB, true, true, Metric.DEVICE_BYTES_PER_REPLICA_BYTE)),
           new PublishedRow(
@@ -118,33 +109,9 @@ public final class PublishedRows {
               Nodes.THREE,
               BROKERS,
               new Fixed(3, trial -> new Failover(trial, Failover.Fault.KILL, false)),
-              70,
+              65,
               0,
               List.of(headline(FIXED, Metric.GAP_P50_MS))),
-          new PublishedRow(
-              "production",
-              "**TLS** on every connection, Java clients, keyed records of 1 KB",
-              "TLS on every connection; 1 idempotent Java producer with acks=all and keyed records of 1,000 B, 2 consumer groups, 200 partitions",
-              Nodes.TLS,
-              BROKERS,
-              new Paced(KeyedLoad.PRODUCTION.rate(), PublishedRows::production),
-              220,
-              22,
-              figures(CPU_MICROS_PER_RECORD, true, false)),
-          new PublishedRow(
-              "node-restart",
-              "",
-              "the clients of `production` at %d records/s, while a node that is not the active controller is stopped and started, until it leads its partitions again"
-                  .formatted(RESTART_RATE),
-              Nodes.TLS,
-              DEFAULTS,
-              new Fixed(1, PublishedRows::restart),
-              150,
-              0,
-              List.of(
-                  Figure.of(FIXED, P99_MS),
-                  Figure.of(FIXED, Metric.UNDISTURBED_P99_MS),
-                  Figure.of(FIXED, Metric.WORST_P99_MS))),
           new PublishedRow(
               "slow-write",
               "",
@@ -153,7 +120,7 @@ public final class PublishedRows {
               SLOW_DISKS,
               WITHOUT_KAFKA,
               new Fixed(3, PublishedRows::loneWriter),
-              50,
+              55,
               6,
               List.of(Figure.of(FIXED, P50_MS), Figure.of(FIXED, Metric.REQUESTS_PER_SECOND))),
           new PublishedRow(
@@ -166,7 +133,31 @@ public final class PublishedRows {
               new Fixed(3, TransactionalOrders::latency),
               45,
               6,
-              List.of(Figure.of(FIXED, P50_MS), Figure.of(FIXED, Metric.REQUESTS_PER_SECOND))));
+              List.of(Figure.of(FIXED, P50_MS), Figure.of(FIXED, Metric.REQUESTS_PER_SECOND))),
+          new PublishedRow(
+              "production",
+              "**TLS** on every connection, Java clients, keyed records of 1 KB",
+              "TLS on every connection; 1 idempotent Java producer with acks=all and keyed records of 1,000 B, 2 consumer groups, 200 partitions",
+              Nodes.TLS,
+              BROKERS,
+              new Paced(KeyedLoad.PRODUCTION.rate(), PublishedRows::production),
+              270,
+              22,
+              figures(CPU_MICROS_PER_RECORD, true, false)),
+          new PublishedRow(
+              "node-restart",
+              "",
+              "the clients of `production` at %d records/s, while a node that is not the active controller is stopped and started, until it leads its partitions again"
+                  .formatted(RESTART_RATE),
+              Nodes.TLS,
+              DEFAULTS,
+              new Fixed(1, PublishedRows::restart),
+              170,
+              0,
+              List.of(
+                  Figure.of(FIXED, P99_MS),
+                  Figure.of(FIXED, Metric.UNDISTURBED_P99_MS),
+                  Figure.of(FIXED, Metric.WORST_P99_MS))));
 
   private PublishedRows() {}
 
@@ -193,10 +184,6 @@ public final class PublishedRows {
           trial.use(trial.client().with("fetch.max.wait.ms", FLEET_FETCH_WAIT_MS));
           return new FleetLoad(trial, LoadShape.FLEET, trial.cluster().size(), settings);
         });
-  }
-
-  private static Paced checkout(LoadShape shape, int rate) {
-    return new Paced(rate, trial -> new CheckoutLoad(trial, shape, rate));
   }
 
   private static KeyedClients production(Trial trial) {

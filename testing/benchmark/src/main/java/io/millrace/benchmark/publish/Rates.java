@@ -14,7 +14,7 @@ import java.util.Optional;
 /// is more than twice one that the broker has delivered.
 final class Rates {
   /// The rate counts until the last record is read, so a short run never delivers all of it.
-  private static final double DELIVERED_SHARE = 0.8;
+  static final double DELIVERED_SHARE = 0.8;
 
   private static final double BACKLOG_P99_MS = 1_000;
   private static final double IDLE_CORES = 0.4;
@@ -54,9 +54,8 @@ final class Rates {
         : Optional.empty();
   }
 
-  /// Whether any run has come near this rate.
-  boolean reaches(double rate) {
-    return delivered >= DELIVERED_SHARE * rate;
+  double capacity() {
+    return delivered;
   }
 
   /// Approaches the full rate from below.

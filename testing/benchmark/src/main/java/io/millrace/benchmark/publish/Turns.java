@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,6 +21,7 @@ final class Turns {
   private static final int HALVINGS_FOR_IDLE_TIME = 3;
 
   private static final int MAX_HALVINGS = 6;
+  private static final double MAX_SHARE_OF_CAPACITY = 0.6;
   private static final Duration FINISH_LIMIT = Duration.ofSeconds(30);
 
   /// One broker's cluster and clients.
@@ -31,8 +34,8 @@ final class Turns {
     /// @param rate of [Step#COMMON] and [Step#FULL]
     Measurement run(Step step, double rate) throws IOException;
 
-    /// Whether its highest rate is near this one.
-    boolean reaches(double rate);
+    /// The highest rate that it has delivered.
+    double capacity();
 
     /// Disconnects the clients, and throws if a node has met a bug.
     void finish() throws IOException;
@@ -87,7 +90,10 @@ final class Turns {
     double common = commonRate(fullRate);
     start = start.plus(Duration.between(searching, Instant.now()));
     boolean hasFull = row.shows(Step.FULL) && common < fullRate;
-    List<Contestant> fast = active.stream().filter(it -> hasFull && it.reaches(fullRate)).toList();
+    List<Contestant> fast =
+        active.stream()
+            .filter(it -> hasFull && it.capacity() >= Rates.DELIVERED_SHARE * fullRate)
+            .toList();
     for (int round = 0; continues(round, limits.runs, start); round++) {
       if (round > 0) {
         start = Instant.now();
@@ -107,11 +113,13 @@ final class Turns {
             && now.plus(Duration.between(lastStart, now)).isBefore(limits.planned));
   }
 
-  /// Halves the rate until no broker objects. Kafka comes first, because it usually decides.
+  /// Halves the rate until the slowest broker carries it with time to spare.
   private double commonRate(double fullRate) {
     int halvings = 0;
-    for (Contestant it : List.copyOf(active).reversed()) {
-      while (halvings < MAX_HALVINGS && objects(it, fullRate / (1 << halvings), halvings)) {
+    if (!active.isEmpty()) {
+      Contestant slowest =
+          Collections.min(active, Comparator.comparingDouble(Contestant::capacity));
+      while (halvings < MAX_HALVINGS && objects(slowest, fullRate / (1 << halvings), halvings)) {
         halvings++;
       }
     }
@@ -119,7 +127,7 @@ final class Turns {
   }
 
   private boolean objects(Contestant it, double rate, int halvings) {
-    if (!it.reaches(rate)) {
+    if (rate > MAX_SHARE_OF_CAPACITY * it.capacity()) {
       return true;
     }
     int cores = halvings < HALVINGS_FOR_IDLE_TIME ? Runtime.getRuntime().availableProcessors() : 0;

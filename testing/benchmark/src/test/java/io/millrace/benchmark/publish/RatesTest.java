@@ -28,8 +28,7 @@ class RatesTest {
 
     assertThat(rates.highest(1).value(Metric.RECORDS_PER_SECOND)).isEqualTo(1_000);
     assertThat(offered).containsExactly(250.0, 500.0, 1_000.0, 2_000.0);
-    assertThat(rates.reaches(1_000)).isTrue();
-    assertThat(rates.reaches(2_000)).isFalse();
+    assertThat(rates.capacity()).isEqualTo(1_000);
   }
 
   @Test

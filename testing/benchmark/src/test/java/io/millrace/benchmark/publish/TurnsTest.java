@@ -22,7 +22,7 @@ class TurnsTest {
 
   private final List<String> turns = new ArrayList<>();
   private final Broker fast = new Broker("millrace", 9_000);
-  private final Broker slow = new Broker("kafka", 600);
+  private final Broker slow = new Broker("kafka", 900);
 
   @Test
   void brokersTakeTurnsAtARateThatAllCarry() {
@@ -32,8 +32,7 @@ class TurnsTest {
         .containsExactly(
             "millrace HIGHEST 0",
             "kafka HIGHEST 0",
-            "kafka COMMON 500",
-            "millrace COMMON 500", // the search
+            "kafka COMMON 500", // the search
             "millrace COMMON 500",
             "kafka COMMON 500",
             "millrace FULL 2000",
@@ -42,14 +41,14 @@ class TurnsTest {
             "kafka COMMON 500",
             "millrace COMMON 500",
             "millrace FULL 2000");
-    assertThat(result.cell("kafka", Step.HIGHEST, Metric.RECORDS_PER_SECOND)).isEqualTo("600");
+    assertThat(result.cell("kafka", Step.HIGHEST, Metric.RECORDS_PER_SECOND)).isEqualTo("900");
     assertThat(result.cell("kafka", Step.FULL, Metric.P99_MS)).isEqualTo("falls behind");
     assertThat(result.counted("kafka", Step.COMMON)).hasSize(2);
   }
 
   @Test
   void aBusyMachineLowersTheRateThreeTimesAtMost() {
-    fast.change = run -> run.with(Metric.CPU_PERCENT, 1e6);
+    slow.change = run -> run.with(Metric.CPU_PERCENT, 1e6);
 
     RowResult result = run(LATER, LATER, HOUR);
 
@@ -58,7 +57,7 @@ class TurnsTest {
         .map(ResultsPage::describe)
         .singleElement()
         .asString()
-        .startsWith("millrace at 500/s: less than 0.4 cores were idle");
+        .startsWith("kafka at 500/s: less than 0.4 cores were idle");
   }
 
   @Test
@@ -77,7 +76,7 @@ class TurnsTest {
   void aFailureVoidsOnlyThatBrokersRuns() {
     slow.change =
         run -> {
-          LoadException.require(turns.size() < 8, "a record is lost");
+          LoadException.require(turns.size() < 7, "a record is lost");
           return run;
         };
 
@@ -148,8 +147,8 @@ class TurnsTest {
     }
 
     @Override
-    public boolean reaches(double rate) {
-      return rate <= capacity;
+    public double capacity() {
+      return capacity;
     }
 
     @Override
