@@ -103,7 +103,6 @@ final class ClusterRun {
   private final VirtualNode clientMachine;
   final EveryRequestAnswered answers;
   final Workloads clients;
-  private final Optional<TieredWork> tiered;
   private final Optional<QueueWork> queue;
   private final MinimumContent content;
 
@@ -157,6 +156,12 @@ final class ClusterRun {
     this.cluster =
         new SimulatedCluster(
             world, scenario, timeline, this::mayFail, settings, shared ? name : "");
+    if (first && program.topics().stream().anyMatch(Program.SharedTopic::isTieredLater)) {
+      // The replicas are then compacted differently when tiering begins.
+      cluster.nodes().stream()
+          .filter(node -> node.id() == 2)
+          .forEach(node -> node.configure(Map.of("log.cleaner.backoff.ms", "25000")));
+    }
     this.regions = new CommittedInRegions(scenario, cluster.writeCaching());
     this.clientMachine = world.node(SimulatedCluster.CLIENTS);
     this.clocks = new WallClocks(clientMachine.clock());
@@ -189,13 +194,6 @@ final class ClusterRun {
         new ClusterAccess(
             Topology.ORIGIN, audited, cluster.bootstrap(), timeline, world::nanos, this::await);
     this.clients = new Workloads(model, observed, cluster, world, timeline, site, rules);
-    var circumstances = new TieredWork.Circumstances(this::isQuick, this::mayBeCorrupt, clocks);
-    this.tiered =
-        scenario.isTiered()
-            ? Optional.of(
-                new TieredWork(world, cluster, audited, scenario, timeline, circumstances))
-            : Optional.empty();
-    tiered.ifPresent(work -> clients.join(work.clients()));
     this.queue =
         scenario.workloads().contains(Workload.QUEUE)
             ? Optional.of(new QueueWork(clientMachine, cluster, model, world.seed()))
@@ -209,12 +207,15 @@ final class ClusterRun {
   }
 
   private static Map<String, String> settings(Scenario scenario) {
-    Map<String, String> settings =
-        new LinkedHashMap<>(scenario.isTiered() ? TieredWork.SETTINGS : Map.of());
-    if (scenario.workloads().contains(Workload.QUEUE)) {
-      settings.putAll(QueueWork.settings(scenario));
-    }
-    return settings;
+    return new LinkedHashMap<>(
+        scenario.workloads().contains(Workload.QUEUE) ? QueueWork.settings(scenario) : Map.of());
+  }
+
+  TieredWork.Circumstances tierCircumstances() {
+    return new TieredWork.Circumstances(
+        this::isQuick,
+        this::mayBeCorrupt,
+        (id, offset) -> explanations.apply(id).mayBeTrimmed(id, offset));
   }
 
   private boolean mayLackRecords(TopicPartition id, int leaders) {
@@ -307,7 +308,6 @@ final class ClusterRun {
     figures.put("fetch", answers.requests(ApiKeys.FETCH));
     figures.put("elections", probe.elections());
     clients.addFigures(figures);
-    tiered.ifPresent(work -> work.tell(figures));
     return figures;
   }
 
@@ -320,7 +320,6 @@ final class ClusterRun {
     within(FORMING_NANOS, cluster::allReady, "the cluster forms");
     clients.setUp();
     within(FORMING_NANOS, clients::isSetUp, "the topic is created");
-    tiered.ifPresent(work -> work.begin(this::eventually));
     queue.ifPresent(work -> work.begin(this::eventually));
   }
 
@@ -336,7 +335,6 @@ final class ClusterRun {
     chaos = false;
     injector.heal();
     clients.heal();
-    tiered.ifPresent(TieredWork::heal);
   }
 
   void recover() {
@@ -368,7 +366,6 @@ final class ClusterRun {
     clients.awaitStableLogs(clocks.apartNanos());
     queue.ifPresent(work -> work.drain(this::eventually));
     clients.audit(HEALING_NANOS + clocks.apartNanos());
-    tiered.ifPresent(work -> work.audit(this::eventually));
     within(HEALING_NANOS, cluster::isWhole, "the cluster stays whole");
     // Groups are members still: one may have committed just now, and a follower is a fetch behind.
     until(QUIET_NANOS, () -> LogMatching.endsAreEqual(cluster.nodes(), sharedTopics));
@@ -385,7 +382,6 @@ final class ClusterRun {
     world.runFor(QUIET_NANOS);
     NothingLeaks leaks = NothingLeaks.since(cluster.nodes());
     world.runFor(QUIET_NANOS);
-    tiered.ifPresent(work -> work.awaitRest(this::eventually));
     // Segments may still expire, and their deletions then wait for `file.delete.delay.ms`.
     until(120 * SECOND, leaks::timersHold);
     // An upload or a compaction may have begun just now, with a file of its own. A leak lasts.
@@ -399,7 +395,6 @@ final class ClusterRun {
     for (SimulatedNode node : cluster.nodes()) {
       if (node.machine().equals(ran)) {
         glance(node);
-        tiered.ifPresent(TieredWork::glance);
       }
     }
   }
@@ -435,7 +430,6 @@ final class ClusterRun {
     cluster.writeCaching().look(cluster.nodes(), injector::hasRecovered, world.nanos());
     StartingBrokersRefuse.look(cluster.nodes());
     leaders.look(cluster.nodes());
-    tiered.ifPresent(TieredWork::look);
     handlers.look(cluster.nodes(), injector::hasBadDisk);
     if (chaos) {
       content.look(cluster.nodes().stream().anyMatch(SimulatedNode::isUp), cluster.isLed());

@@ -18,6 +18,7 @@ import io.millrace.simulation.rewrite.CoverageMarks;
 import io.millrace.simulation.rewrite.NodeLogs;
 import io.millrace.simulation.scenario.Topology;
 import io.millrace.simulation.scenario.Words;
+import io.millrace.simulation.tier.TieredWork;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -49,6 +51,7 @@ final class ProgramRun {
 
   private final Map<String, ClusterRun> clusters = new LinkedHashMap<>();
   private final List<SharedWork> shared;
+  private final List<TieredWork> tiers = new ArrayList<>();
   private @Nullable RecordHistory followed;
 
   private ProgramRun(long seed, String source) {
@@ -56,7 +59,10 @@ final class ProgramRun {
     program = Programs.of(seed, source).withoutOmittedSteps();
     world = VirtualWorld.builder(program.seed()).loops(program.loops()).build();
     timeline = new Timeline(world::nanos);
-    world.afterEvent(() -> each(ClusterRun::afterEvent));
+    world.afterEvent(() -> {
+      each(ClusterRun::afterEvent);
+      tiers.forEach(TieredWork::afterEvent);
+    });
     models = Model.byOrigin(program, world::nanos);
     Map<String, SimulatedCluster> nodes = new LinkedHashMap<>();
     for (String name : program.topology().clusters()) {
@@ -69,7 +75,18 @@ final class ProgramRun {
     } else {
       var linked = new LinkedClusters(world, timeline, nodes);
       shared = models.stream().map(model -> new SharedWork(linked, model)).toList();
+      if (program.hasStore()) {
+        program.topology().dataClusters().forEach(name -> addTieredWork(linked, name));
+      }
     }
+  }
+
+  private void addTieredWork(LinkedClusters linked, String name) {
+    SharedWork work = shared.getFirst();
+    var run = Objects.requireNonNull(clusters.get(name)).tierCircumstances();
+    tiers.add(
+        new TieredWork(
+            program, linked, linked.site(name), work.bucket(name), work.storeFaults, run, tiers));
   }
 
   /// Runs to the end, or to the first failure.
@@ -139,6 +156,7 @@ final class ProgramRun {
     shared.forEach(SharedWork::setUp);
     shared.forEach(SharedWork::start);
     shared.forEach(SharedWork::grow);
+    tiers.forEach(TieredWork::start);
     shared.forEach(SharedWork::startOperator);
     long from = world.nanos();
     long to = from + program.scenario().seconds() * SECOND;
@@ -161,9 +179,9 @@ final class ProgramRun {
     each(ClusterRun::recover);
     shared.forEach(SharedWork::audit);
     each(ClusterRun::audit);
-    if (clusters.size() == 1
-        && program.topics().stream().noneMatch(Program.SharedTopic::isTiered)) {
-      // Links and tiering never become idle.
+    tiers.forEach(TieredWork::audit);
+    if (clusters.size() == 1) {
+      // Links never become idle.
       first().rest();
       if (shared.isEmpty()
           && program.equals(Programs.of(program.seed(), program.scenario().toString()))) {
@@ -196,6 +214,7 @@ final class ProgramRun {
     Model model = models.getFirst();
     ClientHistory history = model.clients;
     Map<String, Long> figures = first().figures();
+    tiers.forEach(it -> it.addFigures(figures));
     List<String> effects = new ArrayList<>();
     if (!shared.isEmpty()) {
       figures.values().removeIf(count -> count == 0);

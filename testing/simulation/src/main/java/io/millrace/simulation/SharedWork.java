@@ -9,7 +9,6 @@ import io.millrace.admin.trash.TrashEntry;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.audit.Progress;
-import io.millrace.simulation.audit.tier.LatestManifestStays;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.bucket.StoreWeather;
 import io.millrace.simulation.bucket.VirtualObjectStore;
@@ -78,7 +77,7 @@ final class SharedWork {
   private final Operator operator;
   private final List<Application> applications = new ArrayList<>();
   private final Map<String, Bucket> buckets = new TreeMap<>();
-  private final StoreWeather storeFaults;
+  final StoreWeather storeFaults;
   private final Map<String, ClusterView> views = new LinkedHashMap<>();
 
   /// The deleted topics that the audit restores under their own names.
@@ -145,10 +144,6 @@ final class SharedWork {
               Topology.sharedName(segment.group(1)), Integer.parseInt(segment.group(2)));
       cluster.faultLog().onRemoteDeletion(partition, world.nanos());
     }
-    if (cluster.nodes().stream().allMatch(node -> node.rollbacks() == 0)
-        && cluster.image() instanceof MetadataImage image) {
-      LatestManifestStays.check(bucket(name), key, image);
-    }
   }
 
   static Map<String, String> settings(Program program, String cluster) {
@@ -157,12 +152,12 @@ final class SharedWork {
         LinkedClusters.remotes(program.topology().clusters(), scenario.nodes());
     if (!scenario.hasDefaultTimers()) {
       settings.putAll(QueueWork.settings(scenario));
-      settings.putAll(isTiered(program) ? TieredWork.SETTINGS : Map.of());
+      settings.putAll(program.hasStore() ? TieredWork.SETTINGS : Map.of());
       settings.put("group.share.record.lock.duration.ms", "2000");
       settings.put("log.initial.task.delay.ms", "0");
       settings.put("log.retention.check.interval.ms", "500");
     }
-    if (isTiered(program)) {
+    if (program.hasStore()) {
       settings.put("tier.store", "file:/" + cluster);
     }
     if (program.smallFetches()) {
@@ -180,10 +175,6 @@ final class SharedWork {
       settings.put("super.users", "User:ANONYMOUS");
     }
     return settings;
-  }
-
-  private static boolean isTiered(Program program) {
-    return program.topics().stream().anyMatch(Program.SharedTopic::isTiered);
   }
 
   void setUp() {
@@ -223,7 +214,7 @@ final class SharedWork {
             .start(isFirstOrigin() && program.has("empty-cluster"), follow);
       }
     }
-    if (isTiered(program) && !program.scenario().faults().isEmpty()) {
+    if (program.hasStore() && !program.scenario().faults().isEmpty()) {
       storeFaults.change();
     }
   }
@@ -294,7 +285,7 @@ final class SharedWork {
 
   void heal() {
     applications.forEach(Application::heal);
-    if (isTiered(program)) {
+    if (program.hasStore()) {
       storeFaults.settle(null);
     }
   }

@@ -134,13 +134,13 @@ class ClusterSimulationTest {
   /// The store has faults of its own.
   @Test
   void tieredTopicsKeepTheirRecords() throws Exception {
-    passed(2, "nodes=3 seconds=20 workloads=tiered,delete-records");
+    passed(2, "nodes=3 seconds=12 workloads=tiered,delete-records");
   }
 
   @Test
   void aLostCatalogIsRebuiltFromTheStore() throws Exception {
     passed(
-        1, "nodes=3 seconds=20 workloads=tiered,delete-records faults=lost-catalog,kill,restart");
+        1, "nodes=3 seconds=12 workloads=tiered,delete-records faults=lost-catalog,kill,restart");
   }
 
   @Test

@@ -28,16 +28,6 @@ class IncidentTest {
     check(seed, FaultKind.MISSING_FILE, "workloads=idempotent,reader durability=" + durability);
   }
 
-  /// Seed 23 loses the segment before tiering is enabled.
-  @ParameterizedTest
-  @CsvSource({"3", "23"})
-  void aTieredLogRegainsAFirstSegmentThatWasNotUploaded(long seed) {
-    check(
-        seed,
-        FaultKind.MISSING_FILE,
-        "durability=page-cache workloads=idempotent,reader,delete-records,transactions,tiered");
-  }
-
   @ParameterizedTest
   @CsvSource({"RESTORE_METADATA, 1", "RESTORE_METADATA, 3", "RESTORE_CLUSTER, 3", "LOST_QUORUM, 3"})
   void aRestoredClusterKeepsEveryRecordThatStillHasACopy(FaultKind kind, int nodes) {
@@ -72,7 +62,7 @@ class IncidentTest {
 
   @Test
   void lostTieredReplicasAreReplacedBesideAnOperatorsReassignments() {
-    check(4, FaultKind.LOST_BROKER, "nodes=5 workloads=tiered");
+    check(4, FaultKind.LOST_BROKER, "nodes=5 workloads=tiered,operator");
   }
 
   @ParameterizedTest

@@ -23,13 +23,18 @@ public final class Bucket {
 
   private final NavigableMap<String, Stored> objects = new TreeMap<>();
   private final List<Gone> gone = new ArrayList<>();
-  private final Consumer<String> onLoss;
+  private Consumer<String> onLoss;
   private BiConsumer<String, @Nullable Stored> observer = (_, _) -> {};
   private long changedNanos;
 
   /// @param onLoss gets the key of each object that is deleted or overwritten
   public Bucket(Consumer<String> onLoss) {
     this.onLoss = onLoss;
+  }
+
+  /// Adds a listener like that of the constructor.
+  public void observeLosses(Consumer<String> listener) {
+    onLoss = onLoss.andThen(listener);
   }
 
   /// @param changes gets each key with its new object, or null after a deletion

@@ -22,7 +22,7 @@ public final class LogMatching {
 
   private static final Path ROOT = Path.of("/");
   private static final List<String> COMPACTED =
-      List.of("__consumer_offsets-", "__transaction_state-", "tiered-late-");
+      List.of("__consumer_offsets-", "__transaction_state-");
 
   private record Place(String partition, long offset, int epoch) {}
 

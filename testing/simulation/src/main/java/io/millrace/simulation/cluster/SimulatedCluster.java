@@ -220,8 +220,7 @@ public final class SimulatedCluster {
     boolean much = scenario.faults().size() > 3;
     String first = SimulatedNode.METADATA_DIRECTORY.toString();
     boolean two =
-        scenario.isTiered()
-            || scenario.possibleFaults().contains(FaultKind.DEAD_DIRECTORY)
+        scenario.possibleFaults().contains(FaultKind.DEAD_DIRECTORY)
             || scenario.possibleFaults().contains(FaultKind.ABSENT_DIRECTORY)
             || scenario.possibleFaults().stream().anyMatch(FaultKind::isIncident);
     if (!two || (much && choice == 0)) {
@@ -276,7 +275,7 @@ public final class SimulatedCluster {
     }
     if (!scenario.hasDefaultTimers()) {
       properties.put("transaction.abort.timed.out.transaction.cleanup.interval.ms", "1000");
-      properties.put("log.cleaner.backoff.ms", id == scenario.slowCleaner() ? "25000" : "300");
+      properties.put("log.cleaner.backoff.ms", "300");
       properties.put("log.cleaner.min.cleanable.ratio", "0.3");
       properties.put("leader.return.delay.ms", "0");
       properties.put("group.initial.rebalance.delay.ms", "200");

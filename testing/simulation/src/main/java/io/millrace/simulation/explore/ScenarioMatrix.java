@@ -105,6 +105,9 @@ public final class ScenarioMatrix {
     int faults = random.nextInt(4);
     FaultKind alone = FaultKind.values()[random.nextInt(FaultKind.general().size())];
     EnumSet<Workload> working = workloads(random);
+    if (faultsVary && faults == 0 && alone == FaultKind.LOST_CATALOG) {
+      working.add(Workload.TIERED);
+    }
     boolean spansRegions = random.nextInt(4) == 0 && nodes > 1;
 
     if (base.hasSharedTopics()) {
@@ -140,11 +143,19 @@ public final class ScenarioMatrix {
     return scenario.mayHaveFewFaults() ? withKills(scenario) : scenario;
   }
 
-  /// Eight nodes have racks.
+  /// Eight nodes have racks. Half of these runs add a tiered topic.
   private static Scenario withRepairs(Scenario scenario, SplittableRandom random) {
     Set<FaultKind> kinds = EnumSet.of(FaultKind.LOST_BROKER, FaultKind.KILL);
     BESIDE_REPAIRS.stream().filter(_ -> random.nextBoolean()).forEach(kinds::add);
-    return scenario.withNodes(random.nextInt(4) == 0 ? 8 : 5).withRegions(1).withFaults(kinds);
+    Set<Workload> workloads = EnumSet.copyOf(scenario.workloads());
+    if (random.nextBoolean()) {
+      workloads.add(Workload.TIERED);
+    }
+    return scenario
+        .withNodes(random.nextInt(4) == 0 ? 8 : 5)
+        .withRegions(1)
+        .withFaults(kinds)
+        .withWorkloads(workloads);
   }
 
   /// Only single clusters get storms, since those runs are the cheapest, and never in place of a
@@ -215,7 +226,6 @@ public final class ScenarioMatrix {
     }
     if (share == 0) {
       working.remove(missing);
-      working.remove(Workload.TIERED);
     } else if (share > 1) {
       working.removeIf(kind -> left[kind.ordinal()]);
       working.add(Workload.IDEMPOTENT);

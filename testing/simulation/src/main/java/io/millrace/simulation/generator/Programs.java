@@ -168,7 +168,8 @@ public final class Programs {
   }
 
   private boolean selects(Choices random, int oneIn, Workload... counterparts) {
-    return (random.oneIn(oneIn) && scenario.workloads().contains(Workload.MIXED))
+    return (random.oneIn(oneIn)
+            && (scenario.workloads().contains(Workload.MIXED) || scenario.isTiered()))
         || Stream.of(counterparts).anyMatch(scenario.workloads()::contains);
   }
 
@@ -197,7 +198,7 @@ public final class Programs {
     }
     boolean tiered = selects(random, 4, Workload.TIERED) || required.has("tiering");
     if (tiered) {
-      settings += " remote.storage.enable=true " + tierSettings(name, compacted);
+      settings += " " + tierSettings(name, compacted, expires);
     }
     if (scenario.durability() == Durability.FSYNC) {
       settings += selects(random, 6) || required.has("write-caching") ? " write.caching=true" : "";
@@ -222,12 +223,32 @@ public final class Programs {
         : 4;
   }
 
-  /// Most programs read from the store as early as possible. A recovery of the catalog also depends
-  /// on which records are still local, and on which objects are already merged or deleted.
-  private String tierSettings(String topic, boolean compacted) {
-    if (scenario.hasDefaultTimers() || !NestedFaults.outdateCatalog(scenario.faults())) {
-      return "local.retention.bytes=1";
+  /// Most programs read from the store as early as possible.
+  private String tierSettings(String topic, boolean compacted, boolean expires) {
+    if (required.has(Words.of(Sequence.LATE_TIERING))) {
+      return "remote.storage.enable=false local.retention.bytes=1";
     }
+    if (required.has(Words.of(Sequence.TIERING_OFF_AND_ON))) {
+      return "remote.storage.enable=true remote.log.delete.on.disable=true";
+    }
+    if (scenario.hasDefaultTimers()) {
+      return "remote.storage.enable=true local.retention.bytes=1";
+    }
+    var random = new Choices(seed, scenario, "segments " + topic);
+    return "remote.storage.enable=true "
+        // Replicas then roll at different offsets, so the copies of two leaders overlap.
+        + (scenario.nodes() > 1 && random.oneIn(2) ? "segment.jitter.ms=400 " : "")
+        + (NestedFaults.outdateCatalog(scenario.faults())
+            ? recoverySettings(topic, compacted)
+            : (expires && random.oneIn(2)
+                    ? "retention.bytes=2000 local.retention.bytes=1000"
+                    : "local.retention.bytes=1")
+                + (random.oneIn(2) ? " file.delete.delay.ms=1000" : ""));
+  }
+
+  /// A recovery of the catalog depends on which records are still local, and on which objects are
+  /// already merged or deleted.
+  private String recoverySettings(String topic, boolean compacted) {
     var random = new Choices(seed, scenario, "tiering " + topic);
     return "local.retention."
         + random.of(List.of("bytes=1", "bytes=1000", "bytes=4000", "ms=5000"))

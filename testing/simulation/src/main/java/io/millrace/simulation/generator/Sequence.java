@@ -195,6 +195,28 @@ enum Sequence {
       1500-2000 missing-file node=A
       500-2000 incremental-alter-configs topic=events set=remote.log.copy.disable=false
       """),
+  /// Tiering begins after local compaction. The leader changes while a copy lag holds back a part
+  /// of the backlog.
+  LATE_TIERING(
+      2,
+      "tiering compaction",
+      """
+      0-0 alter-partition-reassignments topic=events partition=P replicas=A,B,C
+      0-0 incremental-alter-configs topic=events set=remote.copy.lag.ms=4000|remote.copy.lag.ms=0
+      500-1000 elect-leaders topic=events partition=P type=preferred
+      1500-3000 incremental-alter-configs topic=events set=remote.storage.enable=true
+      500-1500 alter-partition-reassignments topic=events partition=P replicas=B,C,A
+      100-300 elect-leaders topic=events partition=P type=preferred
+      300-600 incremental-alter-configs topic=events set=remote.copy.lag.ms=0
+      """),
+  /// The remote segments are deleted, or some of them, and then uploaded again.
+  TIERING_OFF_AND_ON(
+      1,
+      "tiering",
+      """
+      0-0 incremental-alter-configs topic=events set=remote.storage.enable=false
+      100-3000 incremental-alter-configs topic=events set=remote.storage.enable=true
+      """),
   /// Syncing covers the earlier records of a topic, which gets no later ones before a blackout.
   SYNCING_ENABLED(
       2,

@@ -65,7 +65,7 @@
 ///   offsets that it commits for diverged records, if the mirror is truncated between its first
 ///   fetch of them and the end of that commit (`LateCommits`).
 /// - The operator does not trim or replace a partition that is reported as `remote_unreadable`.
-/// - Runs with links or tiered shared topics have no leak check.
+/// - Runs with links have no leak check.
 @NullMarked
 package io.millrace.simulation.model;
 

@@ -45,6 +45,11 @@ public record Program(
       return settings.is("remote.storage.enable", "true");
     }
 
+    /// Whether it is created with `remote.storage.enable=false`, for a step to enable it.
+    public boolean isTieredLater() {
+      return settings.is("remote.storage.enable", "false");
+    }
+
     /// Whether its own settings compact it during a run.
     public boolean isCompactedRoutinely() {
       return isCompacted() && !settings.is("min.compaction.lag.ms", ENDLESS_LAG_MS);
@@ -140,6 +145,11 @@ public record Program(
   /// Whether the topic is one of this program's, or its mirror, side topic or restored copy.
   public boolean owns(String topic) {
     return topicNames().stream().anyMatch(Topology.sharedName(topic)::startsWith);
+  }
+
+  /// Whether the clusters have object stores.
+  public boolean hasStore() {
+    return topics.stream().anyMatch(it -> it.isTiered() || it.isTieredLater());
   }
 
   public boolean has(String action) {

@@ -102,15 +102,13 @@ public final class ProgramParser {
         !given.has("clusters") || given.integer("clusters") == scenario.clusters(),
         "this topology has " + scenario.clusters() + " clusters");
     require(
-        Collections.disjoint(scenario.workloads(), List.of(Workload.MIXED, Workload.OPERATOR)),
-        "'mixed' and 'operator' only generate programs; write topic, client and step lines");
+        Collections.disjoint(
+            scenario.workloads(), List.of(Workload.MIXED, Workload.OPERATOR, Workload.TIERED)),
+        "'mixed', 'operator' and 'tiered' only generate programs; write topic, client and step lines");
   }
 
   private void addTopic(Matcher line) {
     String name = line.group(1);
-    require(
-        !scenario().isTiered(),
-        "the workload 'tiered' cannot share its store; set remote.storage.enable instead");
     require(
         !hasTopic(name) && !name.matches("orders|transfers|copies|jobs|lent|bait"),
         "the name '" + name + "' is taken");
@@ -179,7 +177,6 @@ public final class ProgramParser {
       require(
           fault.kind() == FaultKind.LOST_CATALOG
               ? scenario().faults().contains(FaultKind.LOST_CATALOG)
-                  || scenario().isTiered()
                   || topics.stream().anyMatch(Program.SharedTopic::isTiered)
               : scenario().possibleFaults().contains(fault.kind()),
           "the scenario does not list this fault, or cannot survive it");

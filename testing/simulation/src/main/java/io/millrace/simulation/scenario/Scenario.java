@@ -80,15 +80,9 @@ public record Scenario(
     return workloads.contains(Workload.STRANGER);
   }
 
-  /// Whether the nodes have an object store.
+  /// Whether all shared topics of a generated program are tiered.
   public boolean isTiered() {
     return workloads.contains(Workload.TIERED);
-  }
-
-  /// The broker whose log cleaner rarely runs, so that replicas differ when tiering is enabled
-  /// late. 0 for none.
-  public int slowCleaner() {
-    return isTiered() && nodes > 1 ? 2 : 0;
   }
 
   /// Whether enough clients write and read for the run to have its least content.
@@ -192,6 +186,7 @@ public record Scenario(
   /// Whether a generated program has topics that clients, links and the operator share.
   public boolean hasSharedTopics() {
     return clusters() > 1
+        || isTiered()
         || workloads.contains(Workload.MIXED)
         || workloads.contains(Workload.OPERATOR)
         || hasDefaultTimers();

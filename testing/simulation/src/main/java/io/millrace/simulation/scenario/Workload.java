@@ -31,8 +31,7 @@ public enum Workload {
   STRANGER,
   /// A producer and a reader with quotas, and an administrator who changes these.
   QUOTAS,
-  /// Producers, cold readers and an operator of tiered topics. The nodes have an object store then,
-  /// with faults of its own.
+  /// Like [#MIXED], but every shared topic is tiered. Runs only when named.
   TIERED,
   /// A share group with dead letters, whose workers freeze and crash. Runs only when named.
   QUEUE,
@@ -48,6 +47,6 @@ public enum Workload {
 
   /// The workloads that `all` selects and that explorations draw from.
   public static EnumSet<Workload> general() {
-    return EnumSet.range(IDEMPOTENT, TIERED);
+    return EnumSet.range(IDEMPOTENT, QUOTAS);
   }
 }

@@ -3,16 +3,15 @@ package io.millrace.simulation.tier;
 import io.millrace.runtime.World;
 import io.millrace.simulation.audit.tier.History;
 import io.millrace.simulation.audit.tier.StoreHoldsPastState;
-import io.millrace.simulation.audit.tier.TieredTopic;
+import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.bucket.BucketSnapshot;
 import io.millrace.tiering.store.Completion;
 import io.millrace.tiering.store.StoreSettings;
 import io.millrace.tiering.store.objects.KeyRing;
 import io.millrace.tiering.store.objects.ObjectSegmentStore;
 import java.nio.file.NoSuchFileException;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,47 +22,53 @@ final class RestoreDrills {
 
   private final World machine;
   private final TierProbe probe;
-  private final List<TieredTopic> topics;
+  private final Bucket bucket;
   private final BucketSnapshot snapshot = new BucketSnapshot();
   private final ObjectSegmentStore store;
-  private final Map<TieredTopic, Long> restoredEnds = new EnumMap<>(TieredTopic.class);
+  private final Map<History, Long> restoredEnds = new HashMap<>();
   private long snapshotNanos = -1;
   private long restores;
+  private boolean stopped;
 
-  RestoreDrills(World machine, TierProbe probe, List<TieredTopic> topics) {
+  RestoreDrills(World machine, TierProbe probe, Bucket bucket) {
     this.machine = machine;
     this.probe = probe;
-    this.topics = topics;
+    this.bucket = bucket;
     this.store =
         new ObjectSegmentStore(snapshot, KeyRing.EMPTY, new StoreSettings(Map.of()), machine);
   }
 
   void schedule() {
-    machine.loops().getFirst().schedule(INTERVAL_NANOS, this::begin);
+    if (!stopped) {
+      machine.loops().getFirst().schedule(INTERVAL_NANOS, this::begin);
+    }
+  }
+
+  void stop() {
+    stopped = true;
   }
 
   private void begin() {
-    if (snapshotNanos == probe.bucket.changedNanos()) {
+    if (snapshotNanos == bucket.changedNanos()) {
       schedule();
       return;
     }
-    snapshotNanos = probe.bucket.changedNanos();
-    snapshot.copy(probe.bucket);
-    restoreNext(topics.iterator());
+    snapshotNanos = bucket.changedNanos();
+    snapshot.copy(bucket);
+    restoreNext(probe.completeHistories().iterator());
   }
 
-  private void restoreNext(Iterator<TieredTopic> left) {
+  private void restoreNext(Iterator<History> left) {
     if (!left.hasNext()) {
       schedule();
       return;
     }
-    TieredTopic topic = left.next();
-    History history = probe.history(topic);
+    History history = left.next();
     Completion<Long> then =
         Completion.of(
             end -> {
               restores++;
-              restoredEnds.put(topic, end);
+              restoredEnds.put(history, end);
               restoreNext(left);
             },
             failure -> {
@@ -78,7 +83,8 @@ final class RestoreDrills {
                     new PartitionRestore(store, machine.disk(), history, manifest, then).readNext(),
                 failure -> {
                   // The first manifest may not be written yet.
-                  if (failure instanceof NoSuchFileException && !restoredEnds.containsKey(topic)) {
+                  if (failure instanceof NoSuchFileException
+                      && !restoredEnds.containsKey(history)) {
                     restoreNext(left);
                   } else {
                     then.onFailed(failure);
@@ -88,10 +94,11 @@ final class RestoreDrills {
 
   /// A partition whose last restore ended before its last remote offset.
   Optional<History> incomplete() {
-    return topics.stream()
-        .filter(topic -> restoredEnds.getOrDefault(topic, -1L) < probe.copiedBelow(topic))
-        .findFirst()
-        .map(probe::history);
+    return probe.completeHistories().stream()
+        .filter(it ->
+            Math.max(it.startOffset(), restoredEnds.getOrDefault(it, 0L))
+                < probe.catalog.copiedBelow(it))
+        .findFirst();
   }
 
   long restores() {

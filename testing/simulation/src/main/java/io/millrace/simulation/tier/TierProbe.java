@@ -1,251 +1,209 @@
 package io.millrace.simulation.tier;
 
-import io.millrace.log.format.LogFiles;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.config.LogConfig;
 import io.millrace.replication.hosted.TopicTable;
 import io.millrace.replication.partition.Partition;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.tier.CatalogModel;
 import io.millrace.simulation.audit.tier.CopiedBeforeDropped;
 import io.millrace.simulation.audit.tier.History;
-import io.millrace.simulation.audit.tier.ObjectsMatchCatalog;
+import io.millrace.simulation.audit.tier.LatestManifestStays;
 import io.millrace.simulation.audit.tier.RemoteDataStays;
 import io.millrace.simulation.audit.tier.StartMovesByRight;
-import io.millrace.simulation.audit.tier.TieredTopic;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.Topology;
 import io.millrace.tiering.catalog.Catalog;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at the replicas of tiered topics and of the catalog after every event. So it knows each
-/// batch before a broker can act on it.
+/// Follows the replicas of the catalog and of the shared topics, with their mirrors and restored
+/// copies, after every event. So it knows each batch before a broker can act on it.
 final class TierProbe {
-  private static final Set<String> TOPICS =
-      Stream.concat(
-              Stream.of(Catalog.TOPIC), Stream.of(TieredTopic.values()).map(TieredTopic::topic))
-          .collect(Collectors.toSet());
-
-  final Bucket bucket = new Bucket(this::onLoss);
+  final CatalogModel catalog = new CatalogModel();
+  private final Program program;
   private final SimulatedCluster cluster;
-  private final boolean losesCatalog;
-  private final CatalogModel catalog = new CatalogModel();
+  private final Bucket bucket;
+  private final BiPredicate<TopicPartition, Long> mayBeRemoved;
   private final Map<TopicIdPartition, History> histories = new LinkedHashMap<>();
   private final Map<Integer, Hosted> hosted = new HashMap<>();
-
-  /// Where a fault has made a replica's files begin. If tiering is enabled before the comparison
-  /// with the other replicas, that gap stays until the replica leads.
-  private final Map<ReplicaId, Long> lostBelow = new HashMap<>();
-
   private MetadataImage image = MetadataImage.EMPTY;
+  private boolean rolledBack;
   private long latestMs;
   private long copies;
 
-  private record ReplicaId(int node, TopicIdPartition partition) {}
-
-  private record Hosted(TopicTable table, List<Watched> replicas) {}
+  private record Hosted(TopicTable table, Map<Partition, Watched> replicas) {}
 
   private static final class Watched {
-    final Partition partition;
     final History history;
-    final boolean tiered;
-    @Nullable Path firstFile;
-    long startOffset;
+    @Nullable LogConfig config;
+    long localStartOffset;
 
-    Watched(Partition partition, History history) {
-      this.partition = partition;
+    Watched(History history, long localStartOffset) {
       this.history = history;
-      this.tiered = !partition.id().topic().equals(Catalog.TOPIC);
+      this.localStartOffset = localStartOffset;
     }
   }
 
-  TierProbe(SimulatedCluster cluster, boolean losesCatalog) {
-    this.losesCatalog = losesCatalog;
+  /// @param mayBeRemoved whether a command or a mirror's source has removed that offset
+  TierProbe(
+      Program program,
+      SimulatedCluster cluster,
+      Bucket bucket,
+      BiPredicate<TopicPartition, Long> mayBeRemoved) {
+    this.program = program;
     this.cluster = cluster;
+    this.bucket = bucket;
+    this.mayBeRemoved = mayBeRemoved;
+    bucket.observeLosses(this::onLoss);
   }
 
-  void glance() {
-    for (SimulatedNode node : cluster.nodes()) {
-      NodeAssembly assembly = node.assembly();
-      if (assembly != null) {
-        if (assembly.image() instanceof MetadataImage own && own.offset() > image.offset()) {
-          image = own;
-        }
-        latestMs = Math.max(latestMs, node.machine().clock().wallMs());
-        for (Watched replica : replicas(node, assembly.hosted())) {
-          glance(node, replica);
-        }
+  void afterEvent(SimulatedNode node) {
+    rolledBack |= node.rollbacks() > 0;
+    if (node.assembly() instanceof NodeAssembly assembly) {
+      if (assembly.image() instanceof MetadataImage own && own.offset() > image.offset()) {
+        image = own;
       }
+      latestMs = Math.max(latestMs, node.machine().clock().wallMs());
+      replicas(node, assembly.hosted()).forEach((replica, seen) -> glance(node, replica, seen));
     }
   }
 
-  private List<Watched> replicas(SimulatedNode node, TopicTable table) {
+  private Map<Partition, Watched> replicas(SimulatedNode node, TopicTable table) {
     Hosted known = hosted.get(node.id());
-    if (known == null || known.table != table) {
-      known =
-          new Hosted(
-              table,
-              table.partitions().stream()
-                  .filter(partition -> TOPICS.contains(partition.id().topic()))
-                  .map(partition -> new Watched(partition, history(partition.id())))
-                  .toList());
-      hosted.put(node.id(), known);
+    if (known != null && known.table == table) {
+      return known.replicas;
     }
-    return known.replicas;
-  }
-
-  private void glance(SimulatedNode node, Watched replica) {
-    Partition partition = replica.partition;
-    History history = replica.history;
-    if (partition.highWatermark() > history.endOffset() && partition.isLeader()) {
-      readCommitted(node, replica);
-    }
-    if (!replica.tiered) {
-      if (losesCatalog && partition.logStartOffset() > replica.startOffset) {
-        replica.startOffset = partition.logStartOffset();
-        catalog.onLost(history.id().partition(), replica.startOffset);
-      }
-      return;
-    }
-    if (partition.logStartOffset() > history.startOffset()
-        && exists(history.id())
-        && !isStartInferred(partition)) {
-      StartMovesByRight.check(history, node.name(), partition.logStartOffset(), latestMs);
-    }
-  }
-
-  /// A log that lost its first segment before tiering was enabled has a provisional start offset.
-  /// It is checked once the replica has compared it with the others.
-  private static boolean isStartInferred(Partition partition) {
-    return partition.hosted().log().head().isStartInferred();
-  }
-
-  /// Judges what the replicas have on their disks.
-  void look() {
-    for (SimulatedNode node : cluster.nodes()) {
-      if (node.assembly() instanceof NodeAssembly assembly) {
-        replicas(node, assembly.hosted()).stream()
-            .filter(replica -> replica.tiered && exists(replica.history.id()))
-            .forEach(replica -> look(node, replica));
+    Map<Partition, Watched> replicas = new LinkedHashMap<>();
+    for (Partition replica : table.partitions()) {
+      if (known != null && known.replicas.get(replica) instanceof Watched old) {
+        replicas.put(replica, old);
+      } else if (isCatalog(replica.id()) || program.owns(replica.id().topic())) {
+        // A fault may have deleted the first segments while the log was closed.
+        long start = mayHaveLostFiles() ? replica.hosted().log().localStartOffset() : 0;
+        replicas.put(replica, new Watched(history(replica.id()), start));
       }
     }
+    hosted.put(node.id(), new Hosted(table, replicas));
+    return replicas;
   }
 
-  private void look(SimulatedNode node, Watched replica) {
-    var id = new ReplicaId(node.id(), replica.history.id());
-    if (isStartInferred(replica.partition)) {
-      lostBelow.put(id, localStartOffset(node, replica.partition));
-      return;
+  boolean mayHaveLostFiles() {
+    return cluster.faultLog().injections().stream()
+        .anyMatch(it -> it.kind().destroysFiles(!cluster.writeCaching().isUnused()));
+  }
+
+  private void glance(SimulatedNode node, Partition replica, Watched seen) {
+    History history = seen.history;
+    PartitionLog log = replica.hosted().log();
+    if (log.config() != seen.config) {
+      seen.config = log.config();
+      history.settings().add(log.config());
     }
-    if (replica.firstFile != null
-        && node.machine().disk().peek(replica.firstFile, 0, 1).length > 0) {
-      return;
+    if (replica.logEndOffset() < history.endOffset() && node.isReady() && leads(node, replica)) {
+      // `LeaderCompleteness` judges whether the log may be shorter.
+      history.onRewound();
+      rolledBack |= isCatalog(history.id());
     }
-    Map.Entry<Long, Path> first = segments(node, replica.partition).firstEntry();
-    if (first != null) {
-      replica.firstFile = first.getValue();
-      if (!first.getKey().equals(lostBelow.get(id))) {
-        CopiedBeforeDropped.dropped(replica.history, catalog, node.name(), first.getKey());
+    if (replica.highWatermark() > history.endOffset() && replica.isLeader() && !rolledBack) {
+      readCommitted(node, replica, history);
+    }
+    // A log that has lost its first segment starts provisionally, until it is compared with others.
+    if (replica.logStartOffset() > history.startOffset() && !log.head().isStartInferred()) {
+      onStart(node, replica, history);
+    }
+    if (log.localStartOffset() != seen.localStartOffset) {
+      if (log.config().tier().enabled() && isChecked(history)) {
+        CopiedBeforeDropped.dropped(
+            history, catalog, node.name(), seen.localStartOffset, log.localStartOffset());
+      }
+      seen.localStartOffset = log.localStartOffset();
+    }
+  }
+
+  /// Also holds for a mirror's leader that has resigned to truncate.
+  private boolean leads(SimulatedNode node, Partition replica) {
+    return image.topics().getPartition(replica.id().topicId(), replica.id().partition())
+            instanceof PartitionRegistration state
+        && state.leader == node.id()
+        && state.leaderEpoch == replica.leaderEpoch();
+  }
+
+  private void readCommitted(SimulatedNode node, Partition leader, History history) {
+    // A mirror has the gaps that compaction has left in its source.
+    boolean mayHaveGaps =
+        program.topology() != Topology.SINGLE
+            && program.topicNames().contains(Topology.sharedName(leader.id().topic()));
+    for (RecordBatch batch : CommittedBatches.from(history.endOffset(), node, leader)) {
+      if (batch.baseOffset() != history.endOffset() && !mayHaveGaps) {
+        history.onUnseenRecords();
+      }
+      history.add(batch);
+      if (isCatalog(history.id())) {
+        catalog.replay(history.id().partition(), batch).forEach(this::onChanged);
       }
     }
-  }
-
-  /// Where the replica's first file begins; 0 where it has none.
-  static long localStartOffset(SimulatedNode node, Partition partition) {
-    return segments(node, partition).keySet().stream().findFirst().orElse(0L);
-  }
-
-  private static NavigableMap<Long, Path> segments(SimulatedNode node, Partition partition) {
-    NavigableMap<Long, Path> files = new TreeMap<>();
-    for (Path file : node.machine().disk().filesBelow(partition.hosted().log().dir())) {
-      String name = file.getFileName().toString();
-      if (name.endsWith(LogFiles.LOG)) {
-        files.put(Long.parseLong(name, 0, name.indexOf('.'), 10), file);
+    if (history.endOffset() < leader.highWatermark()) {
+      if (!mayHaveGaps) {
+        history.onUnseenRecords();
       }
-    }
-    return files;
-  }
-
-  private void readCommitted(SimulatedNode node, Watched leader) {
-    History history = leader.history;
-    NavigableMap<Long, Path> files = segments(node, leader.partition);
-    for (Path file :
-        files
-            .tailMap(Objects.requireNonNullElse(files.floorKey(history.endOffset()), 0L))
-            .values()) {
-      for (RecordBatch batch : batchesFrom(history.endOffset(), node.machine().disk().peek(file))) {
-        if (batch.nextOffset() <= leader.partition.highWatermark()) {
-          history.add(batch);
-          if (!leader.tiered) {
-            catalog.replay(history.id().partition(), batch).forEach(this::onChanged);
-          }
-        }
-      }
+      history.skipTo(leader.highWatermark());
     }
   }
 
-  /// Searches from the file's end, since the lengths of older batches may be corrupt.
-  private static Iterable<? extends RecordBatch> batchesFrom(long offset, byte[] file) {
-    ByteBuffer content = ByteBuffer.wrap(file);
-    for (int at = file.length - DefaultRecordBatch.RECORD_BATCH_OVERHEAD; at >= 0; at--) {
-      int length = content.getInt(at + Records.SIZE_OFFSET);
-      if (content.getLong(at) == offset
-          && file[at + Records.MAGIC_OFFSET] == RecordBatch.MAGIC_VALUE_V2
-          && length >= DefaultRecordBatch.RECORD_BATCH_OVERHEAD - Records.LOG_OVERHEAD
-          && length <= file.length - at - Records.LOG_OVERHEAD) {
-        MemoryRecords rest =
-            MemoryRecords.readableRecords(
-                ByteBuffer.wrap(Arrays.copyOfRange(file, at, file.length)));
-        if (rest.firstBatch().isValid()) {
-          return rest.batches();
-        }
+  private void onStart(SimulatedNode node, Partition replica, History history) {
+    long start = replica.logStartOffset();
+    if (isCatalog(history.id())) {
+      if (program.has("lost-catalog")) {
+        catalog.onLost(history.id().partition(), start);
       }
+    } else if (history.endOffset() == 0) {
+      history.onUnseenRecords();
+    } else if (isComplete(history) && !mayBeRemoved.test(replica.topicPartition(), start - 1)) {
+      StartMovesByRight.check(history, node.name(), start, replica.logEndOffset(), latestMs);
     }
-    return List.of();
+    history.onStart(start);
   }
 
   private void onChanged(RemoteLogSegmentMetadata before) {
-    if (!exists(before.topicIdPartition())) {
-      return;
-    }
     History history = history(before.topicIdPartition());
-    if (catalog.isLive(before)) {
+    if (catalog.isLive(before) && exists(history.id())) {
       copies++;
       CopiedBeforeDropped.committed(history, before, bucket);
-    } else if (before.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+    } else if (before.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED
+        && isChecked(history)) {
       RemoteDataStays.discarded(history, catalog, before);
     }
   }
 
   private void onLoss(String key) {
-    catalog
-        .ownerOf(key)
-        .map(RemoteLogSegmentMetadata::topicIdPartition)
-        .filter(this::exists)
-        .ifPresent(id -> {
-          throw RemoteDataStays.lost(history(id), key);
-        });
+    if (rolledBack) {
+      return;
+    }
+    LatestManifestStays.check(bucket, key, image);
+    if (catalog.ownerOf(key).orElse(null) instanceof RemoteLogSegmentMetadata segment
+        && exists(segment.topicIdPartition())) {
+      RemoteDataStays.lost(history(segment.topicIdPartition()), catalog, segment, key);
+    }
+  }
+
+  private static boolean isCatalog(TopicIdPartition id) {
+    return id.topic().equals(Catalog.TOPIC);
   }
 
   private boolean exists(TopicIdPartition id) {
@@ -256,26 +214,51 @@ final class TierProbe {
     return histories.computeIfAbsent(id, History::new);
   }
 
-  History history(TieredTopic topic) {
-    return history(
-        new TopicIdPartition(image.topics().getTopic(topic.topic()).id(), topic.partition()));
+  /// Whether the partition exists, was tiered, and has used each offset once.
+  private boolean isChecked(History history) {
+    return !rolledBack
+        && !history.isRewound()
+        && history.settings().wasTiered()
+        && exists(history.id());
   }
 
-  long copiedBelow(TieredTopic topic) {
-    return catalog.copiedBelow(history(topic));
+  /// Whether the history also has all its records.
+  boolean isComplete(History history) {
+    return isChecked(history) && history.isComplete();
   }
 
-  /// What is not at rest yet.
-  Optional<String> offender() {
+  /// Of all shared partitions, including the deleted ones.
+  Stream<History> histories() {
+    return histories.values().stream().filter(it -> !isCatalog(it.id()));
+  }
+
+  List<History> completeHistories() {
+    return histories().filter(this::isComplete).toList();
+  }
+
+  Map<History, Partition> leaders() {
     Map<History, Partition> leaders = new LinkedHashMap<>();
     for (SimulatedNode node : cluster.nodes()) {
       if (node.assembly() instanceof NodeAssembly assembly) {
-        replicas(node, assembly.hosted()).stream()
-            .filter(replica -> replica.tiered && replica.partition.isLeader())
-            .forEach(replica -> leaders.put(replica.history, replica.partition));
+        replicas(node, assembly.hosted())
+            .forEach((replica, seen) -> {
+              if (leads(node, replica)) {
+                leaders.put(seen.history, replica);
+              }
+            });
       }
     }
-    return ObjectsMatchCatalog.offender(leaders, catalog, bucket);
+    return leaders;
+  }
+
+  /// Whether the metadata or the catalog has returned to an earlier state. That ends all checks.
+  boolean isRolledBack() {
+    return rolledBack;
+  }
+
+  /// The latest time that a node's clock has shown.
+  long latestMs() {
+    return latestMs;
   }
 
   /// How many segments have become live.

@@ -1,39 +1,50 @@
 package io.millrace.simulation.tier;
 
+import static io.millrace.simulation.program.Step.SECOND;
+
+import io.millrace.admin.api.Operation.NoParameters;
+import io.millrace.admin.change.ChangePlan;
+import io.millrace.admin.change.ChangeRequest;
+import io.millrace.admin.plan.Risk;
+import io.millrace.admin.trash.TrashEntry;
+import io.millrace.admin.trash.TrashOperations;
 import io.millrace.replication.partition.Partition;
 import io.millrace.runtime.World;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.audit.AnsweredSoon;
 import io.millrace.simulation.audit.InvariantBroken;
 import io.millrace.simulation.audit.Progress;
-import io.millrace.simulation.audit.Timeline;
 import io.millrace.simulation.audit.tier.EveryOffsetReadable;
 import io.millrace.simulation.audit.tier.History;
 import io.millrace.simulation.audit.tier.ObjectsMatchCatalog;
 import io.millrace.simulation.audit.tier.StoreHoldsPastState;
-import io.millrace.simulation.audit.tier.TierFacts;
-import io.millrace.simulation.audit.tier.TieredTopic;
+import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.bucket.StoreFault;
 import io.millrace.simulation.bucket.StoreWeather;
-import io.millrace.simulation.bucket.VirtualObjectStore;
-import io.millrace.simulation.client.SimulatedClient;
-import io.millrace.simulation.client.admin.TierOperator;
-import io.millrace.simulation.client.admin.TieringSwitch;
-import io.millrace.simulation.client.tier.ColdReader;
-import io.millrace.simulation.client.tier.TierWriter;
+import io.millrace.simulation.client.ClusterClient;
+import io.millrace.simulation.client.Requests;
+import io.millrace.simulation.client.admin.AdminRequests;
 import io.millrace.simulation.cluster.SimulatedCluster;
-import io.millrace.simulation.cluster.WallClocks;
-import io.millrace.simulation.scenario.FaultKind;
-import io.millrace.simulation.scenario.Scenario;
+import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.link.LinkedClusters;
+import io.millrace.simulation.link.Site;
+import io.millrace.simulation.program.Program;
+import io.millrace.simulation.scenario.Topology;
 import io.millrace.virtual.VirtualWorld;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 
-/// The workload `tiered` of a run.
-public final class TieredWork implements TierFacts {
+/// Applies the invariants of tiering to one cluster and its bucket.
+public final class TieredWork {
   /// Of every node: what takes minutes in production happens many times in a run.
   public static final Map<String, String> SETTINGS =
       Map.of(
@@ -47,152 +58,215 @@ public final class TieredWork implements TierFacts {
           "remote.fetch.max.wait.ms", "200",
           "log.retention.check.interval.ms", "500");
 
-  private static final List<TieredTopic> READ =
-      List.of(TieredTopic.ARCHIVE, TieredTopic.LATEST, TieredTopic.LATE, TieredTopic.WINDOW);
-  private static final long QUIET_NANOS = 500_000_000L;
+  private static final long QUIET_NANOS = SECOND / 2;
+  private static final List<String> ALL_RISKS =
+      Stream.of(Risk.Kind.values()).map(Risk.Kind::toString).toList();
 
+  final TierProbe probe;
+  private final Program program;
   private final VirtualWorld world;
-  private final SimulatedCluster cluster;
-  private final Circumstances run;
-  private final TierProbe probe;
+  private final Progress progress;
+  private final Site site;
+  private final Bucket bucket;
   private final StoreWeather weather;
-  private final TierOperator operator;
+  private final Circumstances run;
   private final RestoreDrills drills;
-  private final List<SimulatedClient> clients = new ArrayList<>();
-  private final List<ColdReader> auditors = new ArrayList<>();
+  private final ColdReader reader;
+  private final Set<History> erased = new HashSet<>();
+  private boolean trimming;
 
-  /// What the run knows of its other faults.
+  /// What the run knows of the cluster's other faults and commands.
+  ///
+  /// @param mayBeCorrupt whether a consumer may get a batch with a wrong checksum
+  /// @param mayBeTrimmed whether a command has asked to delete that offset
   public record Circumstances(
-      AnsweredSoon.Reach quick, BooleanSupplier mayBeCorrupt, WallClocks clocks) {}
+      AnsweredSoon.Reach quick,
+      BooleanSupplier mayBeCorrupt,
+      BiPredicate<TopicPartition, Long> mayBeTrimmed) {}
 
-  /// @param machine of the clients
+  /// @param all those of the run's clusters
   public TieredWork(
-      VirtualWorld world,
-      SimulatedCluster cluster,
-      World machine,
-      Scenario scenario,
-      Timeline timeline,
-      Circumstances run) {
-    this.world = world;
-    this.cluster = cluster;
+      Program program,
+      LinkedClusters clusters,
+      Site site,
+      Bucket bucket,
+      StoreWeather weather,
+      Circumstances run,
+      List<TieredWork> all) {
+    this.program = program;
+    this.world = clusters.world;
+    this.progress = new Progress(world, clusters.timeline);
+    this.site = site;
+    this.bucket = bucket;
+    this.weather = weather;
     this.run = run;
-    boolean losesCatalog = scenario.faults().contains(FaultKind.LOST_CATALOG);
-    this.probe = new TierProbe(cluster, losesCatalog);
-    this.weather =
-        new StoreWeather(world, machine.entropy().stream("store weather"), timeline, losesCatalog);
-    world.objectStores(process -> new VirtualObjectStore(world, process, probe.bucket, weather));
-    List<String> bootstrap = cluster.bootstrap();
-    // Each new segment costs some ten syncs.
-    int segmentMs = cluster.hasQuickDisks() ? 1_500 : 5_000;
-    this.operator = new TierOperator(machine, bootstrap, scenario, segmentMs, this, timeline);
-    this.drills = new RestoreDrills(machine, probe, READ);
-    clients.add(operator);
-    clients.add(new TieringSwitch(machine, bootstrap, scenario, this, timeline));
-    for (TieredTopic topic : TieredTopic.values()) {
-      // Two transactional writers, so that transactions overlap.
-      int writers = topic == TieredTopic.ARCHIVE || topic.isCompacted() ? 3 : 1;
-      for (int number = 0; number < writers; number++) {
-        clients.add(new TierWriter(machine, bootstrap, topic, number));
+    this.probe =
+        new TierProbe(
+            program,
+            site.cluster,
+            bucket,
+            run.mayBeTrimmed.or((partition, offset) ->
+                trimming
+                    || all.stream()
+                        .anyMatch(it -> it != this && it.hasRemoved(partition, offset))));
+    this.drills = new RestoreDrills(world.node("restore-" + site.name), probe, bucket);
+    this.reader = new ColdReader(this, connect("cold-reader"));
+  }
+
+  private ClusterClient connect(String name) {
+    World machine = world.node(SimulatedCluster.CLIENTS);
+    return new ClusterClient(
+        machine, machine.loops().getFirst(), name + "-" + site.name, site.cluster.bootstrap());
+  }
+
+  private boolean hasRemoved(TopicPartition partition, long offset) {
+    String name = Topology.sharedName(partition.toString());
+    return probe
+        .histories()
+        .filter(it -> Topology.sharedName(it.id().topicPartition().toString()).equals(name))
+        .anyMatch(it -> offset < it.startOffset());
+  }
+
+  public void start() {
+    drills.schedule();
+    reader.readAgainAndAgain(program.scenario().seconds() * SECOND / 20, site.cluster.size());
+  }
+
+  /// An event changes only the node that it belongs to.
+  public void afterEvent() {
+    for (SimulatedNode node : site.cluster.nodes()) {
+      if (node.machine().equals(world.lastRan())) {
+        probe.afterEvent(node);
       }
     }
-    for (TieredTopic topic : READ) {
-      clients.add(new ColdReader(machine, bootstrap, topic, this, false));
-      auditors.add(new ColdReader(machine, bootstrap, topic, this, true));
+  }
+
+  /// After the model has read the trash: empties it, checks the store, and reads everything back.
+  public void audit() {
+    reader.stop();
+    if (!probe.isRolledBack()) {
+      eventually(this::emptyTrash);
+      eventually(this::eraseRetired);
+      eventually(this::checkStore);
+      readBack();
     }
+    drills.stop();
   }
 
-  /// Those that work during the faults.
-  public List<SimulatedClient> clients() {
-    return clients;
+  private void emptyTrash() {
+    List<String> settings = List.of("trash.enable=false", "log.segment.delete.delay.ms=100");
+    site.apply(
+        ChangePlan.OPERATION,
+        new ChangeRequest("configure-broker", "default", settings, List.of(), null, ALL_RISKS));
+    site.read(TrashOperations.LIST, new NoParameters()).entries().stream()
+        .filter(entry -> !entry.isGroup())
+        .map(TrashEntry::name)
+        .distinct()
+        .forEach(topic ->
+            site.apply(
+                TrashOperations.PURGE,
+                new TrashOperations.Purge(topic, TrashEntry.TOPIC, ALL_RISKS)));
   }
 
-  /// Creates the topics, and lets the faults of the store begin.
-  ///
-  /// @param await runs the world until a condition holds, and tells whether it came to that
-  public void begin(Predicate<BooleanSupplier> await) {
-    operator.setUp();
-    if (!await.test(operator::isSetUp)) {
-      throw Progress.missed("the tiered topics are not created");
-    }
-    weather.change();
-    drills.schedule();
+  private void checkStore() {
+    new ObjectsMatchCatalog(
+            probe.leaders(), probe.catalog, bucket, this::mayKeepRetired, probe.mayHaveLostFiles())
+        .offender()
+        .or(() ->
+            Optional.of("the brokers never stop writing to the store")
+                .filter(_ -> world.nanos() - bucket.changedNanos() < QUIET_NANOS))
+        .ifPresent(offender -> {
+          throw new InvariantBroken(ObjectsMatchCatalog.class, site + ": " + offender);
+        });
+    drills
+        .incomplete()
+        .ifPresent(history -> {
+          throw StoreHoldsPastState.failed(history, "ends before the last remote offset");
+        });
   }
 
-  /// After every event.
-  public void glance() {
-    probe.glance();
+  /// A purge reaches only segments that have an entry. The others wait for `trash.retention.ms`.
+  private boolean mayKeepRetired(History history) {
+    return !erased.contains(history)
+        && (history.settings().hadShortRetention()
+            || program.topology() != Topology.SINGLE
+            || probe.mayHaveLostFiles());
   }
 
-  /// Many times a virtual second.
-  public void look() {
-    probe.look();
+  /// A trim without the trash erases all earlier segments. Mirrors and compacted topics refuse it.
+  private void eraseRetired() {
+    trimming = true;
+    probe
+        .leaders()
+        .forEach((history, leader) -> {
+          long start = leader.logStartOffset();
+          if (history.settings().wasTiered()
+              && history.settings().hadShortRetention()
+              && start > 0
+              && start < leader.highWatermark()) {
+            TopicPartition partition = leader.topicPartition();
+            var request = AdminRequests.trim(partition, start + 1).setTimeoutMs(5_000);
+            if (Requests.error(site.send(site.leader(partition), request)) == Errors.NONE) {
+              erased.add(history);
+            }
+          }
+        });
   }
 
-  public void heal() {
-    weather.settle(null);
-  }
-
-  /// Reads everything back, from a store that answers later than a fetch waits.
-  public void audit(Predicate<BooleanSupplier> await) {
-    awaitRest(await);
-    if (!await.test(() -> drills.incomplete().isEmpty())) {
-      throw StoreHoldsPastState.failed(
-          drills.incomplete().orElseThrow(), "ends before the last remote offset");
-    }
+  /// Each read begins while the store responds later than a fetch waits.
+  private void readBack() {
     weather.settle(StoreFault.SLOW);
-    auditors.forEach(ColdReader::start);
-    if (!await.test(() -> auditors.stream().allMatch(ColdReader::isIdle))) {
-      throw EveryOffsetReadable.stuck(auditors);
-    }
-    heal();
+    List<ColdReader> readers =
+        probe.completeHistories().stream()
+            .map(it -> new ColdReader(this, connect("auditor-" + it.id())).readOnce(it))
+            .toList();
+    require(readers, ColdReader::hasProgressed);
+    weather.settle(null);
+    require(readers, ColdReader::isStopped);
   }
 
-  /// Retention and tombstones give work for a while after the last record.
-  public void awaitRest(Predicate<BooleanSupplier> await) {
-    if (!await.test(
-        () ->
-            world.nanos() - probe.bucket.changedNanos() > QUIET_NANOS
-                && probe.offender().isEmpty())) {
-      throw new InvariantBroken(
-          ObjectsMatchCatalog.class,
-          probe.offender().orElse("the brokers never stop writing to the store"));
-    }
+  private void require(List<ColdReader> readers, Predicate<ColdReader> state) {
+    eventually(() -> {
+      if (!readers.stream().allMatch(state)) {
+        throw EveryOffsetReadable.stuck(readers.stream().filter(state.negate()).toList());
+      }
+    });
   }
 
-  /// Adds what was reached, by name.
-  public void tell(Map<String, Long> figures) {
-    figures.put("remote segments", probe.copies());
-    figures.put("partition restores", drills.restores());
-    figures.put("store faults", weather.spoiled());
+  /// An object that nothing refers to is deleted late, because its upload may still be running.
+  private void eventually(Runnable check) {
+    long limitNanos = (program.scenario().hasDefaultTimers() ? 7_200 : 90) * SECOND;
+    progress.eventually(SECOND / 4, limitNanos, () -> check, Runnable::run);
   }
 
-  @Override
-  public History history(TieredTopic topic) {
-    return probe.history(topic);
-  }
-
-  @Override
-  public boolean onlyStoreIsFoul(int broker, TieredTopic topic, long offset, long forNanos) {
+  /// Whether the store has a fault, and nothing else has kept the broker from serving the offset
+  /// from its disk for so long.
+  boolean isOnlyStoreFaulty(int broker, TopicPartition partition, long offset, long forNanos) {
     return weather.isFoul()
-        && cluster.hasQuickDisks()
+        && site.cluster.hasQuickDisks()
         && !mayBeCorrupt()
         && run.quick.isSound(broker, world.nanos() - forNanos)
-        && cluster.nodes().stream()
+        && site.cluster.nodes().stream()
             .anyMatch(node ->
                 node.id() == broker
                     && node.assembly() instanceof NodeAssembly assembly
-                    && assembly.hosted().partition(topic.partition()) instanceof Partition partition
-                    && offset < partition.lastStableOffset()
-                    && offset >= TierProbe.localStartOffset(node, partition));
+                    && assembly.hosted().partition(partition) instanceof Partition replica
+                    && offset < replica.lastStableOffset()
+                    && offset >= replica.hosted().log().localStartOffset());
   }
 
-  @Override
-  public boolean mayBeCorrupt() {
+  boolean mayBeCorrupt() {
     return run.mayBeCorrupt.getAsBoolean();
   }
 
-  @Override
-  public long clocksApartMs() {
-    return run.clocks.apartNanos() / 1_000_000;
+  /// Adds to the figures of the run.
+  public void addFigures(Map<String, Long> figures) {
+    List<History> tiered = probe.histories().filter(it -> it.settings().wasTiered()).toList();
+    long rewound = tiered.stream().filter(it -> it.isRewound() || probe.isRolledBack()).count();
+    figures.merge("tiered partitions", (long) tiered.size(), Long::sum);
+    figures.merge("rewound tiered partitions", rewound, Long::sum);
+    figures.merge("remote segments", probe.copies(), Long::sum);
+    figures.merge("partition restores", drills.restores(), Long::sum);
+    figures.put("store faults", weather.spoiled());
   }
 }

@@ -1,5 +1,5 @@
-/// Tiered storage as a part of a run: ties the store, the clients and the invariants to the
-/// cluster.
+/// Applies the invariants of tiering to the shared topics: a probe of the replicas and the catalog,
+/// a reader, and restores from the bucket.
 @NullMarked
 package io.millrace.simulation.tier;
 

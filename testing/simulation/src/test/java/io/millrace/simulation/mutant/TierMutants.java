@@ -7,13 +7,62 @@ import java.util.Set;
 
 /// Bugs of tiered storage. The first ten are of the kinds that Kafka has had.
 final class TierMutants {
-  private static final String CALM = "nodes=1 seconds=20 workloads=tiered faults=none";
-  private static final String KILLS = "nodes=1 seconds=20 workloads=tiered faults=kill";
-  private static final String ELECTIONS = "nodes=3 workloads=tiered faults=kill,restart";
+  // A scenario that lists a fault has a faulty store, even without a step.
+  private static final String TRANSACTIONS =
+      """
+      scenario nodes=1 seconds=10 faults=kill,lost-catalog
+      topic events partitions=4 remote.storage.enable=true local.retention.bytes=1 segment.ms=500 file.delete.delay.ms=1000
+      client transactional events crashing
+      client old-transactional events
+      """;
+  private static final String KILLS =
+      TRANSACTIONS
+          + """
+          step 0 at 5 east kill node=1 other=2 for=0.2 detail=0
+          step 1 at 8 east kill node=1 other=2 for=0.2 detail=0
+          """;
+  private static final String LOSSES =
+      TRANSACTIONS + "step 0 at 6 east lost-catalog node=1 other=2 for=1 detail=0\n";
+  private static final String DELETION =
+      TRANSACTIONS + "step 0 at 6 east delete-topics topic=events\n";
 
-  private static final String MOVES = "nodes=3 workloads=tiered faults=none";
+  private static final String COMPACTION =
+      """
+      scenario nodes=1 seconds=10
+      topic events partitions=4 remote.storage.enable=true local.retention.bytes=1 segment.ms=500 cleanup.policy=compact min.cleanable.dirty.ratio=0 delete.retention.ms=4000
+      client deleter events
+      client transactional events crashing
+      """;
 
-  private static final String LOSSES = "nodes=1 seconds=20 workloads=tiered faults=lost-catalog";
+  private static final String RETENTION =
+      """
+      scenario nodes=3 seconds=12
+      topic events partitions=4 remote.storage.enable=true retention.bytes=2000 local.retention.bytes=1000 segment.ms=1500 segment.jitter.ms=1200
+      client idempotent events
+      client plain events
+      step 0 at 3 east alter-partition-reassignments topic=events partition=0 replicas=2,3
+      step 1 at 3 east alter-partition-reassignments topic=events partition=1 replicas=3,1
+      step 2 at 3 east alter-partition-reassignments topic=events partition=2 replicas=1,2
+      step 3 at 6 east alter-partition-reassignments topic=events partition=0 replicas=3,1
+      step 4 at 6 east alter-partition-reassignments topic=events partition=1 replicas=1,2
+      step 5 at 6 east alter-partition-reassignments topic=events partition=2 replicas=2,3
+      """;
+
+  /// Broker 2 has not compacted yet when it begins the upload, and broker 1 continues it.
+  private static final String LATE =
+      """
+      scenario nodes=3 seconds=14
+      topic events partitions=4 remote.storage.enable=false segment.ms=500 index.interval.bytes=1 segment.index.bytes=36 cleanup.policy=compact min.cleanable.dirty.ratio=0 delete.retention.ms=200 remote.copy.lag.ms=3500
+      client deleter events
+      step 0 at 0 east alter-partition-reassignments topic=events partition=0 replicas=2,1,3
+      step 1 at 1 east elect-leaders topic=events partition=0 type=preferred
+      step 2 at 9 east incremental-alter-configs topic=events set=remote.storage.enable=true
+      step 3 at 10 east alter-partition-reassignments topic=events partition=0 replicas=1,3
+      step 4 at 0 east alter-partition-reassignments topic=events partition=1 replicas=2,1,3
+      step 5 at 1 east elect-leaders topic=events partition=1 type=preferred
+      step 6 at 10 east alter-partition-reassignments topic=events partition=1 replicas=1,3
+      step 7 at 11 east incremental-alter-configs topic=events set=remote.copy.lag.ms=0
+      """;
 
   private static final Edit IGNORES_MANIFEST =
       in("tiering.catalog.RecoveryPlan", "isLost").returns(false);
@@ -113,7 +162,7 @@ final class TierMutants {
             in("tiering.catalog.CatalogRecovery", "begin").doesNotStore("damagedEpoch")),
         of(
             "counts twice what is both local and remote",
-            CALM,
+            RETENTION,
             1,
             "StartMovesByRight",
             in("tiering.lead.Expiry", "apply").passes(0L, "localBytesFrom")),
@@ -125,7 +174,7 @@ final class TierMutants {
             in("log.LogRecovery", "findStart").takes("enabled", false)),
         of(
             "keeps failed uploads",
-            CALM,
+            TRANSACTIONS,
             1,
             "ObjectsMatchCatalog",
             in("tiering.lead.LiveCollection", "isUploading").takes("canList", false),
@@ -133,8 +182,8 @@ final class TierMutants {
                 .takes("uploadGraceMs", Long.MAX_VALUE)),
         of(
             "counts twice what two leaders have copied",
-            ELECTIONS,
-            3,
+            RETENTION,
+            1,
             "StartMovesByRight",
             in("tiering.read.Chain$Link", "bytes").asksItself("from", "startOffset")),
         of(
@@ -148,25 +197,25 @@ final class TierMutants {
             in("tiering.lead.Gaps", "decide").calls("giveUp", "recover")),
         of(
             "forgets a download that outlasts its fetch",
-            CALM,
-            1,
+            TRANSACTIONS,
+            3,
             "EveryOffsetReadable",
             in("tiering.read.Shelf", "entryFor").calls("remove", "Map.get")),
         of(
             "misses aborts whose markers lie in later segments",
-            CALM,
+            TRANSACTIONS,
             1,
             "SameCommittedRecords",
             in("tiering.read.ChainReader", "aborted").confuses(5, 3)),
         of(
             "leaves the segments of a deleted topic",
-            CALM,
-            2,
+            DELETION,
+            1,
             "ObjectsMatchCatalog",
             in("tiering.lead.DeletedTopics", "track").isEmpty()),
         of(
             "lets a compacted segment begin behind its first offset",
-            CALM,
+            COMPACTION,
             1,
             "RemoteDataStays",
             in("tiering.compact.GroupWriter", "finish").isOff("Link.from", 1),
@@ -174,7 +223,7 @@ final class TierMutants {
         of(
             "trims the catalog's records of live segments",
             KILLS,
-            3,
+            1,
             "StartMovesByRight",
             in("tiering.catalog.Shard", "firstNeededOffset").takes("isEmpty", true),
             in("tiering.Tiering", "maybeTrim").isOff("logStartOffset", -10_000),
@@ -189,14 +238,14 @@ final class TierMutants {
             IGNORES_OBJECTS),
         of(
             "drops segments that are not copied",
-            CALM,
+            TRANSACTIONS,
             1,
             "CopiedBeforeDropped",
             in("log.Retention", "copiedAmong").takes("copiedBelow", Long.MAX_VALUE),
             in("log.Retention", "delete").doesNotCall("check")),
         of(
             "calls remote offsets out of range",
-            CALM,
+            TRANSACTIONS,
             1,
             "NeverOutOfRange",
             in("replication.partition.Reads", "remote").doesNotCall("RemoteRules.remoteLog"),
@@ -204,31 +253,31 @@ final class TierMutants {
                 .says("OFFSET_OUT_OF_RANGE", "KAFKA_STORAGE_ERROR")),
         of(
             "takes tombstones at once",
-            CALM,
-            6,
+            COMPACTION,
+            1,
             "LatestValuesStay",
             in("tiering.compact.RemoteCompaction", "onMapped").takes("tombstoneMs", 0L)),
         of(
             "joins segments of replicas that compacted differently",
-            MOVES,
-            5,
+            LATE,
+            1,
             "StoreHoldsPastState",
             in("tiering.lead.Copies", "prefixStart").calls("copiedBelow", "localStartOffset")),
         of(
             "publishes part of a locally compacted log",
-            CALM,
-            2,
+            LATE,
+            1,
             "StoreHoldsPastState",
             in("log.tier.CompactedPrefix", "endOffset").returns(0L)),
         of(
             "compacts by transactions whose markers are only local",
-            CALM,
+            COMPACTION,
             1,
             "StoreHoldsPastState",
             in("tiering.lead.Compactions", "firstOpenOffset").returns(Long.MAX_VALUE)),
         of(
             "stops at the first abort although transactions overlap",
-            CALM,
+            TRANSACTIONS,
             1,
             "SameCommittedRecords",
             in("tiering.read.ChainReader", "aborted").calls("lastOffset", "lastStableOffset")));

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
@@ -18,6 +20,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
@@ -25,8 +28,12 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 /// The remote segments by the committed batches of `__remote_log_metadata`. Shares no code with the
 /// brokers' catalog.
 public final class CatalogModel {
+  private static final Pattern SEGMENT_OBJECT =
+      Pattern.compile(
+          ObjectsMatchCatalog.SEGMENTS + "([^/]+)/([^/]+)/(\\d+)/\\d+-([\\w-]+)\\.[^/]+");
+
   private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
-  private final Map<Uuid, RemoteLogSegmentMetadata> segments = new LinkedHashMap<>();
+  private final Map<RemoteLogSegmentId, RemoteLogSegmentMetadata> segments = new LinkedHashMap<>();
   private final Map<TopicIdPartition, Long> lastBatches = new HashMap<>();
 
   /// The batch that last announced each segment, by shard.
@@ -67,16 +74,16 @@ public final class CatalogModel {
     for (Record record : batch) {
       RemoteLogMetadata change = decode(record);
       if (change instanceof RemoteLogSegmentMetadata begun) {
-        segments.put(begun.remoteLogSegmentId().id(), begun);
+        segments.put(begun.remoteLogSegmentId(), begun);
         announced
             .computeIfAbsent(shard, _ -> new HashMap<>())
             .put(begun.remoteLogSegmentId().id(), batch.baseOffset());
         forgotten.remove(begun.remoteLogSegmentId().id());
       } else if (change instanceof RemoteLogSegmentMetadataUpdate update
-          && segments.get(update.remoteLogSegmentId().id()) instanceof RemoteLogSegmentMetadata old
+          && segments.get(update.remoteLogSegmentId()) instanceof RemoteLogSegmentMetadata old
           && old.state() != update.state()
           && RemoteLogSegmentState.isValidTransition(old.state(), update.state())) {
-        segments.put(update.remoteLogSegmentId().id(), old.createWithUpdates(update));
+        segments.put(update.remoteLogSegmentId(), old.createWithUpdates(update));
         changed.add(old);
       }
     }
@@ -96,29 +103,42 @@ public final class CatalogModel {
 
   /// Whether it serves readers now.
   public boolean isLive(RemoteLogSegmentMetadata segment) {
-    RemoteLogSegmentMetadata now = segments.get(segment.remoteLogSegmentId().id());
+    RemoteLogSegmentMetadata now = segments.get(segment.remoteLogSegmentId());
     return now != null && now.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED;
   }
 
-  /// Whether the catalog has ever named the topic that an object belongs to.
-  boolean knowsTopicOf(String key) {
+  /// Whether the catalog has ever named the partition that an object belongs to.
+  boolean knowsPartitionOf(String key) {
     return lastBatches.keySet().stream()
-        .anyMatch(partition -> key.contains(partition.topicId().toString()));
+        .anyMatch(it -> key.contains("/" + it.topicId() + "/" + it.partition() + "/"));
+  }
+
+  /// The brokers have deleted a segment that their catalog had lost.
+  void remove(RemoteLogSegmentMetadata segment) {
+    segments.remove(segment.remoteLogSegmentId());
   }
 
   /// The live segment that an object belongs to.
   public Optional<RemoteLogSegmentMetadata> ownerOf(String key) {
-    return all().stream()
-        .filter(segment ->
-            key.startsWith(ObjectsMatchCatalog.SEGMENTS)
-                && isLive(segment)
-                && key.contains(segment.remoteLogSegmentId().id().toString()))
-        .findFirst();
+    Matcher name = SEGMENT_OBJECT.matcher(key);
+    if (!name.matches()) {
+      return Optional.empty();
+    }
+    var partition =
+        new TopicIdPartition(
+            Uuid.fromString(name.group(2)), Integer.parseInt(name.group(3)), name.group(1));
+    var id = new RemoteLogSegmentId(partition, Uuid.fromString(name.group(4)));
+    return Optional.ofNullable(segments.get(id)).filter(this::isLive);
   }
 
   /// The first offset from the partition's start on that no live segment has.
   public long copiedBelow(History partition) {
-    long end = partition.startOffset();
+    return copiedBelow(partition, 0);
+  }
+
+  /// The same from a later offset on.
+  long copiedBelow(History partition, long from) {
+    long end = Math.max(from, partition.startOffset());
     for (RemoteLogSegmentMetadata segment :
         all().stream()
             .filter(one -> one.topicIdPartition().equals(partition.id()) && isLive(one))

@@ -11,11 +11,11 @@ public final class CopiedBeforeDropped {
 
   private CopiedBeforeDropped() {}
 
-  /// A replica's first file begins at the offset.
+  /// A replica's local start offset has changed.
   public static void dropped(
-      History history, CatalogModel catalog, String node, long localStartOffset) {
-    long copied = catalog.copiedBelow(history);
-    if (copied < localStartOffset && !history.tieringWasDisabled()) {
+      History history, CatalogModel catalog, String node, long before, long localStartOffset) {
+    long copied = catalog.copiedBelow(history, before);
+    if (copied < localStartOffset && !history.settings().tieringWasDisabled) {
       throw history.broken(
           CopiedBeforeDropped.class,
           node
@@ -29,8 +29,15 @@ public final class CopiedBeforeDropped {
   /// The segment has become live.
   public static void committed(History history, RemoteLogSegmentMetadata segment, Bucket bucket) {
     String id = segment.remoteLogSegmentId().id().toString();
+    String folder =
+        "%s%s/%s/%d/"
+            .formatted(
+                ObjectsMatchCatalog.SEGMENTS,
+                history.id().topic(),
+                history.id().topicId(),
+                history.id().partition());
     long whole =
-        bucket.below(ObjectsMatchCatalog.SEGMENTS).entrySet().stream()
+        bucket.below(folder).entrySet().stream()
             .filter(object -> object.getKey().contains(id) && object.getValue().whole())
             .count();
     if (whole < OBJECTS + (segment.isTxnIdxEmpty() ? 0 : 1)) {

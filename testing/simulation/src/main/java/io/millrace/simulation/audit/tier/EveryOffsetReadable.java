@@ -32,9 +32,7 @@ public final class EveryOffsetReadable {
         history
             .visible(history.startOffset(), offset < 0 ? sought.offset() + 1 : offset)
             .values()) {
-      if (passed.timestamp() >= sought.timestamp()
-          && passed.hasValue()
-          && !history.isSuperseded(passed)) {
+      if (passed.timestamp() >= sought.timestamp() && history.survivesCompaction(passed)) {
         throw history.broken(EveryOffsetReadable.class, search + ", and passes " + passed.offset());
       }
     }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// All that was ever committed to one partition, and how far its start has come.
 public final class History {
   private final TopicIdPartition id;
+  private final PastSettings settings = new PastSettings();
   private final NavigableMap<Long, RecordBatch> batches = new TreeMap<>();
 
   /// What a `read_committed` consumer gets, by offset.
@@ -39,8 +40,8 @@ public final class History {
 
   private long startOffset;
   private long endOffset;
-  private long deletableBelow;
-  private boolean tieringWasDisabled;
+  private boolean complete = true;
+  private boolean rewound;
 
   public History(TopicIdPartition id) {
     this.id = id;
@@ -50,8 +51,8 @@ public final class History {
     return id;
   }
 
-  TieredTopic topic() {
-    return TieredTopic.named(id.topic());
+  public PastSettings settings() {
+    return settings;
   }
 
   /// The highest log start that any replica has had.
@@ -63,14 +64,16 @@ public final class History {
     return endOffset;
   }
 
-  /// The batch at [#endOffset] is committed.
+  /// The next batch is committed.
   public void add(RecordBatch batch) {
     batches.put(batch.lastOffset(), batch);
     endOffset = batch.nextOffset();
     if (batch.isControlBatch()) {
       List<Record> decided = open.remove(batch.producerId());
       boolean wasSeen = seenEarly.remove(batch.producerId());
+      // A mirror may get a marker of which compaction has left only the header.
       if (decided != null
+          && batch.iterator().hasNext()
           && ControlRecordType.parse(batch.iterator().next().key()) == ControlRecordType.COMMIT) {
         decided.forEach(this::show);
         decided.forEach(record -> markers.put(record.offset(), batch.baseOffset()));
@@ -109,26 +112,30 @@ public final class History {
     return null;
   }
 
-  /// A DeleteRecords request leaves.
-  public void onDeleting(long offset) {
-    deletableBelow = Math.max(deletableBelow, offset);
+  /// The log has records that were never seen to commit, as a restored one has.
+  public void onUnseenRecords() {
+    complete = false;
   }
 
-  /// A request to disable tiering is sent. It permits the deletion of all remote records.
-  public void onDisablingTiering() {
-    tieringWasDisabled = true;
-    onDeleting(Long.MAX_VALUE);
+  /// No batch on disk has the offsets below this one.
+  public void skipTo(long offset) {
+    endOffset = offset;
   }
 
-  boolean tieringWasDisabled() {
-    return tieringWasDisabled;
+  public boolean isComplete() {
+    return complete;
   }
 
-  long deletableBelow() {
-    return deletableBelow;
+  /// A leader lacks committed records, and will use their offsets again.
+  public void onRewound() {
+    rewound = true;
   }
 
-  void onStart(long offset) {
+  public boolean isRewound() {
+    return rewound;
+  }
+
+  public void onStart(long offset) {
     startOffset = offset;
   }
 
@@ -149,9 +156,19 @@ public final class History {
         .toList();
   }
 
-  /// Whether compaction may drop the record for a later one of its key.
-  boolean isSuperseded(Record record) {
-    return topic().isCompacted() && latest.getOrDefault(record.key(), -1L) > record.offset();
+  /// Whether compaction may drop the record for a later one of its key below the offset.
+  boolean isSuperseded(Record record, long belowOffset) {
+    long last = latest.getOrDefault(record.key(), -1L);
+    return settings.compacted && record.offset() < last && last < belowOffset;
+  }
+
+  boolean survivesCompaction(Record record) {
+    return !settings.compacted || (record.hasValue() && !isSuperseded(record, Long.MAX_VALUE));
+  }
+
+  /// Whether a consumer must get a record of `[from, to)`.
+  public boolean mustHaveRecords(long from, long to) {
+    return visible(from, to).values().stream().anyMatch(this::survivesCompaction);
   }
 
   InvariantBroken broken(Class<?> invariant, String what) {

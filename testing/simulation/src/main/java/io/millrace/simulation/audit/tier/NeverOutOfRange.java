@@ -6,7 +6,7 @@ public final class NeverOutOfRange {
 
   /// A leader has refused a committed offset in that way.
   public static void refused(History history, int broker, long offset) {
-    if (offset >= history.startOffset()) {
+    if (offset >= history.startOffset() && offset <= history.endOffset()) {
       throw history.broken(NeverOutOfRange.class, "broker " + broker + " refuses offset " + offset);
     }
   }

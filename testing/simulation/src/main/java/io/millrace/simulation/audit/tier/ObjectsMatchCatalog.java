@@ -2,59 +2,90 @@ package io.millrace.simulation.audit.tier;
 
 import io.millrace.replication.partition.Partition;
 import io.millrace.simulation.bucket.Bucket;
-import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
-/// At rest every sealed segment is copied, every remote segment is needed, and every object has its
-/// segment. [CopiedBeforeDropped] and [RemoteDataStays] see that segments have their objects.
-public final class ObjectsMatchCatalog {
+/// Once the trash is empty and the logs are idle, every sealed segment is copied, every remote
+/// segment is needed, and every object has its segment. [CopiedBeforeDropped] and [RemoteDataStays]
+/// check that segments have their objects.
+///
+/// @param leaders of all partitions that exist
+/// @param mayKeepRetired the partitions whose segments below the log start may outlast the run
+/// @param mayKeepDeleted the same for the objects of deleted topics
+public record ObjectsMatchCatalog(
+    Map<History, Partition> leaders,
+    CatalogModel catalog,
+    Bucket bucket,
+    Predicate<History> mayKeepRetired,
+    boolean mayKeepDeleted) {
 
   static final String SEGMENTS = "segments/";
 
-  private ObjectsMatchCatalog() {}
-
-  /// What is not at rest yet.
-  ///
-  /// @param leaders of all tiered partitions
-  public static Optional<String> offender(
-      Map<History, Partition> leaders, CatalogModel catalog, Bucket bucket) {
-    Collection<Partition> partitions = leaders.values();
+  /// The first violation.
+  public Optional<String> offender() {
     return Stream.of(
-            leaders.entrySet().stream()
-                .filter(log ->
-                    catalog.copiedBelow(log.getKey())
-                        < log.getValue().hosted().log().activeSegmentBaseOffset())
-                .map(log ->
-                    log.getKey().id()
-                        + " is copied only up to "
-                        + catalog.copiedBelow(log.getKey())),
+            leaders.keySet().stream()
+                .filter(this::lacksCopy)
+                .map(it -> it.id() + " is copied only up to " + catalog.copiedBelow(it)),
             catalog.all().stream()
-                .filter(
-                    segment -> !catalog.isForgotten(segment.remoteLogSegmentId().id().toString()))
-                .filter(segment ->
-                    !catalog.isLive(segment)
-                        || partitions.stream().noneMatch(log -> needs(log, segment)))
-                .map(segment -> "nobody needs " + segment),
+                .filter(it -> isChecked(it.topicIdPartition().topicId(), partitionOf(it)))
+                .filter(it -> !catalog.isForgotten(it.remoteLogSegmentId().id().toString()))
+                .filter(it -> !isNeeded(it))
+                .map(it -> "no log needs " + it),
             bucket.below(SEGMENTS).keySet().stream()
+                .filter(key -> isChecked(topicOf(key), Integer.parseInt(key.split("/", -1)[3])))
                 .filter(key -> catalog.ownerOf(key).isEmpty() && !catalog.isForgotten(key))
                 .map(key -> "no segment has " + key),
             // The manifest of a partition that never had a segment is deleted on a best effort.
             // So is that of a partition which the catalog has lost.
             bucket.below("").keySet().stream()
-                .filter(key -> catalog.knowsTopicOf(key) && !catalog.hasLostRecords())
-                .filter(key ->
-                    partitions.stream()
-                        .noneMatch(log -> key.contains(log.id().topicId().toString())))
+                .filter(key -> catalog.knowsPartitionOf(key) && !catalog.hasLostRecords())
+                .filter(key -> !exists(topicOf(key)) && !mayKeepDeleted)
                 .map(key -> "no topic has " + key))
         .flatMap(found -> found)
         .findFirst();
   }
 
-  private static boolean needs(Partition log, RemoteLogSegmentMetadata segment) {
-    return segment.topicIdPartition().equals(log.id())
-        && segment.endOffset() >= log.logStartOffset();
+  private boolean lacksCopy(History history) {
+    Partition leader = leaders.get(history);
+    return leader != null
+        && !history.isRewound()
+        && leader.hosted().log().config().tier().copies()
+        && leader.lastStableOffset() == leader.logEndOffset()
+        && catalog.copiedBelow(history) < leader.hosted().log().activeSegmentBaseOffset();
+  }
+
+  private boolean isNeeded(RemoteLogSegmentMetadata segment) {
+    return catalog.isLive(segment)
+        && leaders.entrySet().stream()
+            .filter(it -> it.getKey().id().equals(segment.topicIdPartition()))
+            .anyMatch(it ->
+                segment.endOffset() >= it.getValue().logStartOffset()
+                    || mayKeepRetired.test(it.getKey()));
+  }
+
+  /// The segments beyond a truncation stay until their offsets are uploaded again.
+  private boolean isChecked(Uuid topic, int partition) {
+    return exists(topic)
+        ? leaders.keySet().stream()
+            .filter(History::isRewound)
+            .noneMatch(it -> it.id().topicId().equals(topic) && it.id().partition() == partition)
+        : !mayKeepDeleted;
+  }
+
+  private boolean exists(Uuid topic) {
+    return leaders.keySet().stream().anyMatch(it -> it.id().topicId().equals(topic));
+  }
+
+  private static int partitionOf(RemoteLogSegmentMetadata segment) {
+    return segment.topicIdPartition().partition();
+  }
+
+  private static Uuid topicOf(String key) {
+    return Uuid.fromString(key.split("/", -1)[2]);
   }
 }

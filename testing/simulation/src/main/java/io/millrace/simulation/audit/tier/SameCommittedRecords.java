@@ -27,7 +27,7 @@ public final class SameCommittedRecords {
             "a fetch at " + from + " shows " + record + ", which was aborted or never written");
       }
     }
-    if (!history.topic().isCompacted() && records.size() - early < visible.size()) {
+    if (!history.settings().compacted && records.size() - early < visible.size()) {
       throw history.broken(
           SameCommittedRecords.class,
           "a fetch at " + from + " hides " + missing(history, from, to, records));

@@ -36,7 +36,7 @@ public final class StoreHoldsPastState {
 
   /// The latest value by key for a compacted topic, otherwise every record by offset.
   private static Map<Object, Record> state(History history, List<Record> records) {
-    boolean compacted = history.topic().isCompacted();
+    boolean compacted = history.settings().compacted;
     Map<Object, Record> state = new LinkedHashMap<>();
     records.forEach(
         record -> state.put(compacted ? record.key() : (Object) record.offset(), record));

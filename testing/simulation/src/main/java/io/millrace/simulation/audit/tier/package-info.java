@@ -1,5 +1,5 @@
-/// What must hold of tiered topics. The measure is each partition's [History]: its batches as they
-/// lay on the leader's disk when they were committed.
+/// The invariants of tiered topics. The reference is each partition's [History]: the batches on the
+/// leader's disk at the time of their commit.
 @NullMarked
 package io.millrace.simulation.audit.tier;
 

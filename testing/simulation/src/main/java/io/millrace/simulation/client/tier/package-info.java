@@ -1,5 +1,0 @@
-/// Producers and consumers of tiered topics.
-@NullMarked
-package io.millrace.simulation.client.tier;
-
-import org.jspecify.annotations.NullMarked;
