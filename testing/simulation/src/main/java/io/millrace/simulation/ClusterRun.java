@@ -30,12 +30,14 @@ import io.millrace.simulation.cluster.StartingBrokersRefuse;
 import io.millrace.simulation.cluster.SyncedSurvives;
 import io.millrace.simulation.cluster.WallClocks;
 import io.millrace.simulation.fault.FaultInjector;
+import io.millrace.simulation.fault.OnlyReplicas;
 import io.millrace.simulation.generator.Presets;
 import io.millrace.simulation.model.Explanations;
 import io.millrace.simulation.model.FaultHistory;
 import io.millrace.simulation.model.Model;
 import io.millrace.simulation.operator.ClusterAccess;
 import io.millrace.simulation.program.Program;
+import io.millrace.simulation.program.Step;
 import io.millrace.simulation.queue.QueueWork;
 import io.millrace.simulation.replica.CommittedInRegions;
 import io.millrace.simulation.replica.OneFailureIsSurvivable;
@@ -49,6 +51,7 @@ import io.millrace.simulation.scenario.Workload;
 import io.millrace.simulation.tier.TieredWork;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -323,10 +326,17 @@ final class ClusterRun {
     queue.ifPresent(work -> work.begin(this::eventually));
   }
 
-  void start(List<Fault> faults, long to) {
+  /// @param steps of this cluster
+  void start(List<Step> steps, long from, long to) {
     clients.start();
+    List<Fault> faults =
+        steps.stream()
+            .filter(Step::isFault)
+            .sorted(Comparator.comparingInt(Step::id))
+            .map(step -> step.toFault(from))
+            .toList();
     scheduledFaults = faults.size();
-
+    injector.protect(new OnlyReplicas(cluster, sharedTopics, steps, from));
     injector.schedule(faults, to);
     chaos = true;
   }

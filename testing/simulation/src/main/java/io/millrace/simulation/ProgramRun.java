@@ -22,7 +22,6 @@ import io.millrace.simulation.tier.TieredWork;
 import io.millrace.virtual.VirtualNode;
 import io.millrace.virtual.VirtualWorld;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -162,11 +161,8 @@ final class ProgramRun {
     long to = from + program.scenario().seconds() * SECOND;
     clusters.forEach((name, cluster) ->
         cluster.start(
-            program.steps().stream()
-                .filter(step -> step.isFault() && step.cluster().equals(name))
-                .sorted(Comparator.comparingInt(Step::id))
-                .map(step -> step.toFault(from))
-                .toList(),
+            program.steps().stream().filter(step -> step.cluster().equals(name)).toList(),
+            from,
             to));
     for (Step step : program.steps()) {
       if (!shared.isEmpty()) {

@@ -82,6 +82,7 @@ public final class FaultInjector {
 
   private final Incident.Context context;
   private final List<TopicLoad> incidentLoads = new ArrayList<>();
+  private @Nullable OnlyReplicas onlyReplicas;
   private @Nullable Incident incident;
   private long lastFaultEndNanos;
   private @Nullable RollingUpgrade upgrade;
@@ -205,6 +206,10 @@ public final class FaultInjector {
     return isSound(host, sinceNanos)
         && disturbances.noDelaySince(host, sinceNanos)
         && network.nothingLateSince(host, sinceNanos);
+  }
+
+  public void protect(OnlyReplicas replicas) {
+    onlyReplicas = replicas;
   }
 
   /// @param healNanos the virtual time at which [#heal] will be called
@@ -411,6 +416,10 @@ public final class FaultInjector {
       return "an incident is in progress";
     }
     SimulatedNode node = cluster.nodes().get(fault.node());
+    if (onlyReplicas != null
+        && onlyReplicas.areEndangeredBy(fault.kind(), node.id(), world.nanos())) {
+      return "it has the only replica of a partition, or is about to";
+    }
     return switch (fault.kind()) {
       case RESTORE_DIRECTORY, RESTORE_NODE, RESTORE_METADATA, RESTORE_CLUSTER -> incidentRefusal();
       case MISSING_FILE, SHORT_FILE, CLONE, EMPTY_VOTERS, EMPTY_CLUSTER -> incidentRefusal();

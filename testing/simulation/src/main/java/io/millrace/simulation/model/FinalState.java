@@ -265,8 +265,8 @@ final class FinalState {
     return !operator.switches().isEmpty() && faults.restores().anyMatch(Restore::wholeDisks);
   }
 
-  /// The time of a metadata restore whose backup may lack the record's partition or side topic.
-  /// [Write#NEVER] without one.
+  /// The time of a metadata restore whose backup may lack the record's partition, replicas or side
+  /// topic. [Write#NEVER] without one.
   long unlistedNanos(Write.Item item) {
     Write write = item.write();
     return faults
@@ -275,6 +275,7 @@ final class FinalState {
         .filter(restore ->
             item.partition().partition() >= topic(write.topic()).partitions()
                 || operator.isRecreatedSince(restore, write)
+                || operator.isMovedSince(restore, item.partition())
                 || operator.all("create-topics").anyMatch(it -> it.has("topic", write.topic()))
                 || !operator.failoversAffecting(write).isEmpty())
         .mapToLong(Restore::restoreNanos)

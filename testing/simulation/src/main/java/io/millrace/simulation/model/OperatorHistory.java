@@ -347,6 +347,15 @@ public final class OperatorHistory {
                         && it.sentNanos < beforeNanos));
   }
 
+  /// Whether the restore has undone a reassignment, which leaves the logs of the new replicas
+  /// unlisted.
+  boolean isMovedSince(FaultLog.Restore restore, TopicPartition partition) {
+    return all("alter-partition-reassignments")
+        .filter(it -> it.names(partition) && it.sentNanos < restore.restoreNanos())
+        .filter(it -> restore.backupNanos() < doneNanos(it))
+        .anyMatch(it -> faults.restores(it.step.cluster()).anyMatch(restore::equals));
+  }
+
   private boolean isUndone(
       FaultLog.Restore restore, String cluster, String topic, String... actions) {
     return all(actions)
