@@ -251,9 +251,10 @@ public final class LogTrash implements RemovalListener {
             id,
             TrashCause.TOPIC_DELETION,
             trash.definition(id.topicId()),
-            log,
-            highWatermark,
-            inSync && log.corruption().isEmpty());
+            log.nowMs(),
+            LogExtent.of(log, log.logStartOffset(), highWatermark),
+            inSync && log.corruption().isEmpty(),
+            log.producers().firstUnstableOffset() >= 0);
     try {
       trash.staging().forget(log.dir());
       NoteFile.append(trash.disk, log.dir().resolve(TrashNote.FILE), note.fields());

@@ -172,7 +172,7 @@ public final class Staging implements DirectoryTrash.StagedLogs {
         long offset = LogFiles.offsetOf(name);
         if (LogFiles.is(name, LogFiles.SNAPSHOT)
             ? offset <= extent.end()
-            : offset < extent.end() && LogFiles.SEGMENT.contains(LogFiles.suffixOf(name))) {
+            : offset < extent.end() && isSegmentFile(name)) {
           disk.link(item.folder().resolve(name), folder.resolve(name));
         }
       }
@@ -181,6 +181,14 @@ public final class Staging implements DirectoryTrash.StagedLogs {
           ? extent.checkedFrom(Math.max(0, extent.end() - 1))
           : extent;
     }
+  }
+
+  /// Includes those of an interrupted compaction, which the staged log's recovery finishes.
+  private static boolean isSegmentFile(String name) {
+    String suffix = LogFiles.suffixOf(name);
+    return LogFiles.SEGMENT.contains(suffix)
+        || suffix.endsWith(LogFiles.SWAP)
+        || suffix.endsWith(LogFiles.CLEANED);
   }
 
   private long complete(TrashItem staged, LogExtent extent, Target target) throws IOException {

@@ -58,11 +58,8 @@ final class StrayEnd {
     DiskFile file = disk.openForRead(LogFiles.file(folder, baseOffset, LogFiles.LOG));
     try {
       long size = file.size();
-      long indexed =
-          lastIndexed(disk, LogFiles.file(folder, baseOffset, LogFiles.OFFSET_INDEX), size);
       var batches = BatchScanner.verifying(file, 0, size);
-      batches.seek(indexed);
-      batches.seek(batches.next() ? indexed : 0);
+      seekToIndexed(batches, disk, folder, baseOffset, Long.MAX_VALUE, size);
       long validBytes = 0;
       while (batches.position() < size) {
         if (batches.next()) {
@@ -80,14 +77,20 @@ final class StrayEnd {
     }
   }
 
-  /// The highest position in the index that lies within the segment.
-  private static long lastIndexed(Disk disk, Path index, long segmentBytes) throws IOException {
+  /// Skips to the last indexed batch below an offset, if that is valid.
+  static void seekToIndexed(
+      BatchScanner batches, Disk disk, Path folder, long baseOffset, long below, long segmentBytes)
+      throws IOException {
+    Path index = LogFiles.file(folder, baseOffset, LogFiles.OFFSET_INDEX);
     ByteBuffer entries = ByteBuffer.wrap(disk.exists(index) ? disk.read(index) : new byte[0]);
     long last = 0;
     for (int at = 0; at + INDEX_ENTRY_BYTES <= entries.limit(); at += INDEX_ENTRY_BYTES) {
       int position = entries.getInt(at + Integer.BYTES);
-      last = position < segmentBytes ? Math.max(last, position) : last;
+      if (position < segmentBytes && baseOffset + entries.getInt(at) < below) {
+        last = Math.max(last, position);
+      }
     }
-    return last;
+    batches.seek(last);
+    batches.seek(batches.next() && batches.baseOffset() < below ? last : 0);
   }
 }

@@ -18,7 +18,6 @@ import io.millrace.log.history.TruncationReason;
 import io.millrace.log.hosted.HostedLog;
 import io.millrace.log.hosted.LogDirectory;
 import io.millrace.log.hosted.OwnedLog;
-import io.millrace.log.producer.SnapshotFiles;
 import io.millrace.runtime.Disk;
 import io.millrace.runtime.ShortageException;
 import io.millrace.runtime.World;
@@ -311,10 +310,8 @@ public final class Trash implements DirectoryTrash {
     if (rules.retentionMs() == 0) {
       return;
     }
-    boolean tiered = SnapshotFiles.showsRemoteRecords(disk, folder, 0);
     try {
-      PartitionLog log = open(folder, tiered, state);
-      log.abandon();
+      StoredExtent stored = StoredExtent.read(disk, folder, state);
       TrashNote note =
           TrashNote.ofDeleted(
               new TopicIdPartition(state.topicId(), partition),
@@ -322,9 +319,10 @@ public final class Trash implements DirectoryTrash {
                   ? TrashCause.TOPIC_DELETION
                   : TrashCause.MISSED_DELETION,
               definition(state.topicId()),
-              log,
-              log.logStartOffset(),
-              false);
+              world.clock().wallMs(),
+              stored.extent(),
+              false,
+              stored.hasOpenTransactions());
       NoteFile.append(disk, folder.resolve(TrashNote.FILE), note.fields());
       TrashItem.syncFolder(disk, folder);
       add(directory, folder, note);

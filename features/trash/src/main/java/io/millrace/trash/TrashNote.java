@@ -1,6 +1,5 @@
 package io.millrace.trash;
 
-import io.millrace.log.LogView;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,21 +85,21 @@ public record TrashNote(
       TopicIdPartition partition,
       TrashCause cause,
       TopicPolicy.Definition topic,
-      LogView log,
-      long committed,
-      boolean inSync) {
-    long nowMs = log.nowMs();
+      long nowMs,
+      LogExtent extent,
+      boolean inSync,
+      boolean openTransactions) {
     return new TrashNote(
         partition,
         cause,
         nowMs,
         topic,
-        LogExtent.of(log, log.logStartOffset(), committed),
+        extent,
         inSync,
         CLOSED,
-        new TreeMap<>(Map.of(nowMs, committed)),
+        new TreeMap<>(Map.of(nowMs, extent.committed())),
         0,
-        log.producers().firstUnstableOffset() >= 0,
+        openTransactions,
         "");
   }
 

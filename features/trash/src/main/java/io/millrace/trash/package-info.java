@@ -27,7 +27,7 @@
 /// - T7: Before a log deletes or rewrites segments, its open head item covers those that it needs.
 /// - T8: Only [TrashRemoval] deletes a listed folder: by its [Verdict], or for a command.
 /// - T9: A staged log survives a full disk while a restore or a replica may need it, and no longer.
-/// - T10: The files of a reassigned replica stay as they are until its folder is deleted.
+/// - T10: The files of a stray folder stay as they are until it is deleted.
 /// - T11: Saved group offsets have as many replicas as committed ones, and a purge reaches all.
 /// - T12: Any broker can continue a restore that has created its topic.
 /// - T13: A restore discards an entry only after the in-sync replicas have opened its records.

@@ -4,6 +4,7 @@ import static io.millrace.simulation.scene.TrashCluster.COPY;
 import static io.millrace.simulation.scene.TrashCluster.ORDERS;
 import static io.millrace.simulation.scene.TrashCluster.list;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.admin.api.Operation.NoParameters;
 import io.millrace.admin.report.CapacityStatus;
@@ -26,6 +27,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -400,6 +402,55 @@ public final class MissedDeletionScenes {
     before.computeIfPresent(segment.getFileName(), (_, hex) -> hex + "00".repeat(30));
     assertThat(contents(c)).containsAllEntriesOf(before);
     assertThat(c.problems().toString()).contains("such as orders-0.");
+  }
+
+  /// A recovery would truncate the torn end here too. The restore does that to its own copy.
+  public static void aMissedDeletionIsClassifiedAndRestoredWithoutAChangeOfItsFiles() {
+    var c = deleteAfterCrash(intact -> Arrays.copyOf(intact, intact.length + 30));
+
+    c.restore("orders", "orders");
+
+    c.expect(ORDERS, List.of("0=v0", "1=v1", "2=v2"));
+  }
+
+  public static void aMissedDeletionKeepsTheBatchesAfterAHoleAndItsRestoreNeedsConsent() {
+    var c =
+        deleteAfterCrash(intact -> {
+          byte[] damaged = intact.clone();
+          damaged[intact.length / 2] ^= 1;
+          return damaged;
+        });
+    Map<Path, String> before = contents(c);
+
+    assertThatThrownBy(() -> c.restore("orders", "copy")).hasMessageContaining("loses-records");
+    c.restore("orders", "copy", "loses-records");
+
+    c.expect(COPY, List.of("0=v0"));
+    assertThat(contents(c)).isEqualTo(before);
+  }
+
+  /// Broker 3 misses the deletion of its three records, and returns with a damaged segment.
+  private static TrashCluster deleteAfterCrash(UnaryOperator<byte[]> damage) {
+    // A replay of the journal would repair it.
+    var c = new TrashCluster(3, Map.of(), Map.of("write.caching", "true"));
+    c.place(ORDERS, 3);
+    c.write(3);
+    c.node(3).kill();
+    c.run(3);
+    c.reconnect();
+    c.delete("orders");
+    Path segment =
+        copies(c).stream().filter(it -> it.toString().endsWith(".log")).findAny().orElseThrow();
+    byte[] damaged = damage.apply(c.node(3).machine().disk().peek(segment));
+    c.node(3).beforeNextStart(it -> it.overwrite(segment, damaged));
+    Map<Path, String> expected = contents(c);
+    expected.put(segment.getFileName(), HexFormat.of().formatHex(damaged));
+
+    c.startStoppedNodes();
+
+    assertThat(c.causes()).containsExactly("topic_deletion");
+    assertThat(contents(c)).isEqualTo(expected);
+    return c;
   }
 
   /// By name, the files of broker 3's copy that hold or index records.
