@@ -88,22 +88,40 @@ public record BackupContents(
   public List<BackupContents> parts() {
     List<List<BackupItem>> parts = new ArrayList<>();
     int free = 0;
-    for (BackupItem item : items()) {
-      int bytes = Utils.utf8Length(ApiJson.write(item)) + 1;
-      if (bytes > free || isNewResource(parts.getLast().getLast(), item)) {
-        parts.add(new ArrayList<>());
-        free = PART_BYTES;
+    for (List<BackupItem> unit : units()) {
+      if (unit.stream().mapToInt(BackupContents::bytes).sum() > free) {
+        free = 0;
       }
-      parts.getLast().add(item);
-      free -= bytes;
+      for (BackupItem item : unit) {
+        int bytes = bytes(item);
+        if (bytes > free) {
+          parts.add(new ArrayList<>());
+          free = PART_BYTES;
+        }
+        parts.getLast().add(item);
+        free -= bytes;
+      }
     }
     return parts.stream().map(BackupContents::of).toList();
   }
 
-  /// The settings of a resource may be valid only together, so they begin a part.
-  private static boolean isNewResource(BackupItem previous, BackupItem item) {
-    return item instanceof Setting next
-        && !(previous instanceof Setting last && last.resource().equals(next.resource()));
+  private static int bytes(BackupItem item) {
+    return Utils.utf8Length(ApiJson.write(item)) + 1;
+  }
+
+  /// The settings of a resource may be valid only together, so they share a part if they fit one.
+  private List<List<BackupItem>> units() {
+    List<List<BackupItem>> units = new ArrayList<>();
+    for (BackupItem item : items()) {
+      if (!(item instanceof Setting next
+          && !units.isEmpty()
+          && units.getLast().getLast() instanceof Setting last
+          && last.resource().equals(next.resource()))) {
+        units.add(new ArrayList<>());
+      }
+      units.getLast().add(item);
+    }
+    return units;
   }
 
   /// The items by the name of their kind.

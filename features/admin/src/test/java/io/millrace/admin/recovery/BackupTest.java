@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +52,19 @@ class BackupTest {
 
     assertThat(parts).flatMap(BackupContents::items).isEqualTo(items);
     assertThat(parts).allMatch(part -> Utils.utf8Length(ApiJson.write(part)) < 31_000);
+  }
+
+  @Test
+  void resourcesSharePartsAndAreNotSplit() {
+    List<BackupItem> items = new ArrayList<>();
+    for (int i = 0; i < 700; i++) {
+      items.add(
+          new BackupItem.Setting(ConfigResource.Type.GROUP, "g" + i / 7, "k" + i, "v", false));
+    }
+
+    assertThat(BackupContents.of(items).parts())
+        .hasSizeBetween(2, 3)
+        .allMatch(part -> part.settings().size() % 7 == 0);
   }
 
   private static BackupItem offset(int partition) {

@@ -5,9 +5,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.admin.recovery.BackupContents;
 import io.millrace.admin.recovery.BackupItem;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -16,6 +18,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
+import org.apache.kafka.common.message.AlterClientQuotasRequestData.OpData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
@@ -31,8 +36,12 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.controller.RestoredUsers;
 
-/// Creates items with Kafka's requests, so that the usual validation and policies apply.
+/// Creates items with Kafka's requests, so that the usual validation and policies apply. The
+/// controller gets these requests one at a time, and each waits for syncs. So items share them.
 record ItemWriter(BackupHost host) {
+  /// A tenth of the controller's limit, unless one topic has more.
+  private static final int PARTITIONS_PER_REQUEST = 1_000;
+
   CompletableFuture<?> write(BackupContents items) {
     var offsets = new OffsetWriter(host);
     var revocations = items.revocations().stream().map(it -> it.table().put(it.id(), it.subject()));
@@ -40,12 +49,12 @@ record ItemWriter(BackupHost host) {
     return host.rows()
         .write(Stream.concat(revocations, limits).toList())
         .thenCompose(_ -> all(items.users(), this::createUser))
-        .thenCompose(_ -> all(items.acls(), this::createAcl))
-        .thenCompose(_ -> all(items.quotas(), this::setQuota))
-        .thenCompose(_ -> all(byResource(items, true), this::configure))
-        .thenCompose(_ -> all(items.topics(), topic -> createTopic(topic, false)))
+        .thenCompose(_ -> unlessEmpty(items.acls(), this::createAcls))
+        .thenCompose(_ -> unlessEmpty(items.quotas(), this::setQuotas))
+        .thenCompose(_ -> unlessEmpty(settings(items, true), this::configure))
+        .thenCompose(_ -> all(batches(items.topics()), topics -> createTopics(topics, false)))
         .thenCompose(_ -> all(items.topics(), this::awaitVisible))
-        .thenCompose(_ -> all(byResource(items, false), this::configure))
+        .thenCompose(_ -> unlessEmpty(settings(items, false), this::configure))
         .thenCompose(_ -> offsets.write(items.offsets()));
   }
 
@@ -54,17 +63,32 @@ record ItemWriter(BackupHost host) {
     return CompletableFuture.allOf(items.stream().map(call).toArray(CompletableFuture<?>[]::new));
   }
 
-  /// Settings of one resource are validated together.
-  private static Collection<List<BackupItem.Setting>> byResource(
-      BackupContents items, boolean brokerDefaults) {
-    return items.settings().stream()
-        .filter(it -> it.isBrokerDefault() == brokerDefaults)
-        .collect(
-            Collectors.groupingBy(
-                it -> new ConfigResource(it.type(), it.resource()),
-                LinkedHashMap::new,
-                Collectors.toList()))
-        .values();
+  private static <T> CompletableFuture<Void> unlessEmpty(
+      List<T> items, Function<List<T>, CompletableFuture<Void>> call) {
+    return items.isEmpty() ? completedFuture(null) : call.apply(items);
+  }
+
+  private static <K, T> Map<K, List<T>> group(List<T> items, Function<T, K> key) {
+    return items.stream()
+        .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
+  }
+
+  private static List<BackupItem.Setting> settings(BackupContents items, boolean brokerDefaults) {
+    return items.settings().stream().filter(it -> it.isBrokerDefault() == brokerDefaults).toList();
+  }
+
+  private static List<List<BackupItem.Topic>> batches(List<BackupItem.Topic> topics) {
+    List<List<BackupItem.Topic>> batches = new ArrayList<>();
+    long free = 0;
+    for (BackupItem.Topic topic : topics) {
+      if (batches.isEmpty() || topic.partitions() > free) {
+        batches.add(new ArrayList<>());
+        free = PARTITIONS_PER_REQUEST;
+      }
+      batches.getLast().add(topic);
+      free -= topic.partitions();
+    }
+    return batches;
   }
 
   private CompletableFuture<?> awaitVisible(BackupItem.Topic topic) {
@@ -91,91 +115,100 @@ record ItemWriter(BackupHost host) {
         });
   }
 
-  private CompletableFuture<?> createAcl(BackupItem.Acl acl) {
-    var creation =
-        new CreateAclsRequestData.AclCreation()
-            .setPrincipal(acl.principal())
-            .setHost(acl.host())
-            .setPermissionType(acl.permission().code())
-            .setOperation(acl.operation().code())
-            .setResourceType(acl.resourceType().code())
-            .setResourcePatternType(acl.patternType().code())
-            .setResourceName(acl.resource());
-    return host.send(
-            new CreateAclsRequestData().setCreations(List.of(creation)),
-            CreateAclsResponseData.class)
-        .thenAccept(response ->
-            response
-                .results()
-                .forEach(it -> check(acl.describe(), it.errorCode(), it.errorMessage())));
+  private CompletableFuture<Void> createAcls(List<BackupItem.Acl> acls) {
+    var request = new CreateAclsRequestData();
+    for (BackupItem.Acl acl : acls) {
+      request
+          .creations()
+          .add(
+              new CreateAclsRequestData.AclCreation()
+                  .setPrincipal(acl.principal())
+                  .setHost(acl.host())
+                  .setPermissionType(acl.permission().code())
+                  .setOperation(acl.operation().code())
+                  .setResourceType(acl.resourceType().code())
+                  .setResourcePatternType(acl.patternType().code())
+                  .setResourceName(acl.resource()));
+    }
+    return host.send(request, CreateAclsResponseData.class)
+        .thenAccept(response -> {
+          for (int i = 0; i < acls.size(); i++) {
+            var result = response.results().get(i);
+            check(acls.get(i).describe(), result.errorCode(), result.errorMessage());
+          }
+        });
   }
 
-  private CompletableFuture<?> setQuota(BackupItem.Quota quota) {
-    var entity =
-        quota.entity().stream()
-            .map(it ->
-                new AlterClientQuotasRequestData.EntityData()
-                    .setEntityType(it.type())
-                    .setEntityName(it.name()))
-            .toList();
-    var entry =
-        new AlterClientQuotasRequestData.EntryData()
-            .setEntity(entity)
-            .setOps(
-                List.of(
-                    new AlterClientQuotasRequestData.OpData()
-                        .setKey(quota.key())
-                        .setValue(quota.value())));
-    return host.send(
-            new AlterClientQuotasRequestData().setEntries(List.of(entry)),
-            AlterClientQuotasResponseData.class)
-        .thenAccept(response ->
-            response
-                .entries()
-                .forEach(it -> check(quota.describe(), it.errorCode(), it.errorMessage())));
+  /// A request must name each entity once.
+  private CompletableFuture<Void> setQuotas(List<BackupItem.Quota> quotas) {
+    var request = new AlterClientQuotasRequestData();
+    group(quotas, BackupItem.Quota::entity)
+        .forEach((entity, values) -> {
+          var entry = new EntryData();
+          for (BackupItem.Quota.Entity it : entity) {
+            entry.entity().add(new EntityData().setEntityType(it.type()).setEntityName(it.name()));
+          }
+          values.forEach(it -> entry.ops().add(new OpData().setKey(it.key()).setValue(it.value())));
+          request.entries().add(entry);
+        });
+    return host.send(request, AlterClientQuotasResponseData.class)
+        .thenAccept(response -> {
+          for (var result : response.entries()) {
+            var entity =
+                result.entity().stream()
+                    .map(it -> new BackupItem.Quota.Entity(it.entityType(), it.entityName()));
+            check("quotas of " + entity.toList(), result.errorCode(), result.errorMessage());
+          }
+        });
   }
 
-  private CompletableFuture<?> configure(List<BackupItem.Setting> settings) {
-    BackupItem.Setting first = settings.getFirst();
-    var resource =
-        new AlterConfigsResource()
-            .setResourceType(first.type().id())
-            .setResourceName(first.resource());
-    settings.forEach(it ->
-        resource
-            .configs()
-            .add(
-                new AlterableConfig()
-                    .setName(it.key())
-                    .setValue(host.secrets().value(it).orElseThrow())));
+  /// The settings of one resource are validated together.
+  private CompletableFuture<Void> configure(List<BackupItem.Setting> settings) {
+    var byResource = group(settings, it -> new ConfigResource(it.type(), it.resource()));
     var request = new IncrementalAlterConfigsRequestData();
-    request.resources().add(resource);
+    byResource.forEach((id, values) -> {
+      var resource =
+          new AlterConfigsResource().setResourceType(id.type().id()).setResourceName(id.name());
+      for (BackupItem.Setting it : values) {
+        String value = host.secrets().value(it).orElseThrow();
+        resource.configs().add(new AlterableConfig().setName(it.key()).setValue(value));
+      }
+      request.resources().add(resource);
+    });
     return host.send(request, IncrementalAlterConfigsResponseData.class)
-        .thenAccept(response ->
-            response
-                .responses()
-                .forEach(it -> check(first.describe(), it.errorCode(), it.errorMessage())));
+        .thenAccept(response -> {
+          for (var it : response.responses()) {
+            var id =
+                new ConfigResource(ConfigResource.Type.forId(it.resourceType()), it.resourceName());
+            String subject = byResource.getOrDefault(id, settings).getFirst().describe();
+            check(subject, it.errorCode(), it.errorMessage());
+          }
+        });
   }
 
-  CompletableFuture<Void> createTopic(BackupItem.Topic topic, boolean validateOnly) {
-    var creatable =
-        new CreatableTopic()
-            .setName(topic.name())
-            .setNumPartitions(topic.partitions())
-            .setReplicationFactor((short) Math.clamp(topic.replicas(), 0, Short.MAX_VALUE));
-    topic
-        .settings()
-        .forEach((key, value) ->
-            creatable.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
+  CompletableFuture<Void> createTopics(List<BackupItem.Topic> topics, boolean validateOnly) {
     var request =
         new CreateTopicsRequestData()
             .setTimeoutMs(BackupHost.TIMEOUT_MS)
             .setValidateOnly(validateOnly);
-    request.topics().add(creatable);
+    for (BackupItem.Topic topic : topics) {
+      var creatable =
+          new CreatableTopic()
+              .setName(topic.name())
+              .setNumPartitions(topic.partitions())
+              .setReplicationFactor((short) Math.clamp(topic.replicas(), 0, Short.MAX_VALUE));
+      topic
+          .settings()
+          .forEach((key, value) ->
+              creatable.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
+      request.topics().add(creatable);
+    }
     return host.send(request, CreateTopicsResponseData.class)
-        .thenAccept(response ->
-            response
-                .topics()
-                .forEach(it -> check(topic.describe(), it.errorCode(), it.errorMessage())));
+        .thenAccept(response -> {
+          for (BackupItem.Topic topic : topics) {
+            var result = response.topics().find(topic.name());
+            check(topic.describe(), result.errorCode(), result.errorMessage());
+          }
+        });
   }
 }

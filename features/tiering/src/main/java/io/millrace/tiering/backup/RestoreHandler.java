@@ -31,7 +31,7 @@ record RestoreHandler(Supplier<BackupHost> hosts)
         .thenCompose(plan ->
             host.forEach(
                     plan.review().refusals().isEmpty() ? plan.missing().topics() : List.of(),
-                    topic -> new ItemWriter(host).createTopic(topic, true))
+                    topic -> new ItemWriter(host).createTopics(List.of(topic), true))
                 .thenApply(_ -> plan));
   }
 

@@ -96,6 +96,8 @@ final class OffsetRecorder {
     }
     var passedOn = new CompletableFuture<Void>();
     CompletableFuture<Void> earlier = waiting.put(committer, passedOn);
+    // The resets of many groups, as in a restore, share their syncs.
+    out.allowOverlap();
     var _ =
         Objects.requireNonNullElse(earlier, CompletableFuture.completedFuture(null))
             .thenCompose(_ ->
