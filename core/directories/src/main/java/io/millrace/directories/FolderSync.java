@@ -8,7 +8,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Gatherers;
 
 /// Makes whole folders of one log directory durable, with few syncs in series. For folders that no
 /// open log flushes. Used once, by one thread. Methods block.
@@ -57,9 +56,6 @@ public final class FolderSync {
         && volume.sync()) {
       return;
     }
-    for (List<Path> group :
-        paths.stream().gather(Gatherers.windowFixed(Disk.MAX_CONCURRENT_SYNCS)).toList()) {
-      disk.syncConcurrently(group);
-    }
+    disk.syncAll(paths);
   }
 }

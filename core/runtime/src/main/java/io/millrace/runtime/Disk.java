@@ -134,6 +134,13 @@ public interface Disk {
   /// @param paths at most [#MAX_CONCURRENT_SYNCS], on one device
   void syncConcurrently(List<Path> paths) throws IOException;
 
+  /// The same for any number of paths, a group at a time.
+  default void syncAll(List<Path> paths) throws IOException {
+    for (int from = 0; from < paths.size(); from += MAX_CONCURRENT_SYNCS) {
+      syncConcurrently(paths.subList(from, Math.min(from + MAX_CONCURRENT_SYNCS, paths.size())));
+    }
+  }
+
   /// The volume of a directory, where one sync of it is cheaper than syncs of so many files, and as
   /// safe. Else null.
   @Nullable Volume volumeToSync(Path directory, int files);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Reads the journal that a process has left behind. Used once; blocks.
 ///
@@ -120,12 +121,7 @@ public final class JournalReplay {
   private void syncSegments() throws IOException {
     Volume volume = disk.volumeToSync(directory, segments.size());
     if (volume == null || !spans.keySet().stream().allMatch(volume::holds) || !volume.sync()) {
-      for (DiskFile segment : segments.values()) {
-        segment.sync();
-      }
-      for (Path folder : changedFolders) {
-        disk.syncDirectory(folder);
-      }
+      disk.syncAll(Stream.concat(spans.keySet().stream(), changedFolders.stream()).toList());
     }
   }
 
