@@ -34,6 +34,8 @@ final class DirectoryJournal {
   /// The journal takes one part in so many of the volume's free room, at most.
   private static final int SHARE_OF_ROOM = 16;
 
+  private static final long NO_GAP = Long.MAX_VALUE;
+
   private final World world;
   private final LogDirectory directory;
   private final long wantedBytes;
@@ -47,6 +49,11 @@ final class DirectoryJournal {
   private final Set<EventLoop> waking = new LinkedHashSet<>();
   private int requests;
   private boolean committing;
+
+  /// When the journal was last woken, and how much later the next request came.
+  private long wakeNanos;
+
+  private long gapNanos = NO_GAP;
   private volatile @Nullable EventLoop loop;
 
   /// Held by each step of the loop, for all below. Only [#close] competes for it.
@@ -106,6 +113,9 @@ final class DirectoryJournal {
       waiting.add(entry);
       requests++;
       if (committing) {
+        if (gapNanos == NO_GAP) {
+          gapNanos = world.clock().nanos() - wakeNanos;
+        }
         return;
       }
       caller = callingLoop();
@@ -129,14 +139,22 @@ final class DirectoryJournal {
   }
 
   private void wake(EventLoop caller) {
+    long nowNanos = world.clock().nanos();
+    long previousGapNanos;
     synchronized (guard) {
       waking.remove(caller);
       if (committing || waiting.isEmpty()) {
         return;
       }
       committing = true;
+      previousGapNanos = gapNanos;
+      gapNanos = NO_GAP;
+      wakeNanos = nowNanos;
     }
-    post(this::commitWhenDue);
+    post(() -> {
+      pacing.onWake(nowNanos, previousGapNanos);
+      commitWhenDue();
+    });
   }
 
   /// Gives ids for new claims; null while there is no journal. Any thread.
@@ -375,7 +393,8 @@ final class DirectoryJournal {
     try {
       int bytes = journal().commit();
       writtenBytes.addAndGet(bytes);
-      pacing.onSync(begun, Math.max(groupRequests, group.size()), bytes);
+      pacing.onSync(begun, world.clock().nanos(), Math.max(groupRequests, group.size()), bytes);
+      directory.setAwaitsBursts(pacing.awaitsBursts());
     } catch (ShortageException e) {
       group.forEach(member -> bypass(member.entry()));
       group.clear();

@@ -16,6 +16,7 @@ public final class LogDirectory {
   private final Path path;
   private final Uuid id;
   private volatile boolean online = true;
+  private volatile boolean awaitsBursts;
   private volatile DiskMonitor monitor = DiskMonitor.NONE;
   private final Set<Impairment> impairments = new CopyOnWriteArraySet<>();
   private volatile Runnable impairmentListener = () -> {};
@@ -62,6 +63,15 @@ public final class LogDirectory {
 
   public void setMonitor(DiskMonitor observing) {
     monitor = observing;
+  }
+
+  /// Whether its journal waits a moment for further appends, which should then not be held back.
+  public boolean awaitsBursts() {
+    return awaitsBursts;
+  }
+
+  public void setAwaitsBursts(boolean awaits) {
+    awaitsBursts = awaits;
   }
 
   public boolean isImpaired() {

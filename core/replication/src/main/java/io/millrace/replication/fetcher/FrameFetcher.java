@@ -211,7 +211,8 @@ final class FrameFetcher implements LeaderConnection.Owner {
     if (syncing.isEmpty()
         || pipeline.inFlight() > 0
         || recordBytes > MAX_HELD_FRAME_BYTES
-        || !pipeline.window().isShortLink()) {
+        || !pipeline.window().isShortLink()
+        || syncing.getLast().followed.partition.hosted().directory().awaitsBursts()) {
       releaseHold();
     } else if (hold == null) {
       hold = fetcher.loop().schedule(MAX_HOLD_NANOS, this::onHoldTimeout);
