@@ -3,21 +3,22 @@ package io.millrace.acceptance.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.consumer.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 
 /// A thread that sends numbers, 0, 1, 2, … into each partition, and knows the last one
-/// acknowledged. A partition must then hold exactly the numbers from 0 on: whatever is missing,
-/// doubled or out of order is seen by its offset, since number and offset are the same.
+/// acknowledged. A partition must then hold exactly the numbers from 0 on: the [Ledger] finds each
+/// that is missing, doubled or not at its own offset.
 public final class CheckedLoad implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofNanos(200_000);
   private static final int MAX_UNPACED_IN_FLIGHT = 50;
@@ -100,9 +101,11 @@ public final class CheckedLoad implements AutoCloseable {
 
   /// Everything acknowledged by now is there, once, each number at its own offset.
   public void checkAcknowledged() {
-    for (int partition = 0; partition < partitions; partition++) {
-      check(partition, acknowledged.get(partition));
-    }
+    var _ = check(topic, false);
+  }
+
+  public void requireNoFailure() {
+    assertThat(failures).as("failures of the producer").isEmpty();
   }
 
   /// Ends sending and waits until all of it is acknowledged.
@@ -117,17 +120,25 @@ public final class CheckedLoad implements AutoCloseable {
       throw new AssertionError(e);
     }
     producer.flush();
-    assertThat(failures).as("failures of the producer").isEmpty();
+    requireNoFailure();
     return acknowledgedCount();
   }
 
   /// All that was sent is there, once, in order, and nothing else.
   public void checkAllOnceAndInOrder() {
-    for (int partition = 0; partition < partitions; partition++) {
-      assertThat(acknowledged.get(partition)).isEqualTo(sent.get(partition));
-      long read = check(partition, sent.get(partition));
-      assertThat(read).as("records in partition " + partition).isEqualTo(sent.get(partition));
-    }
+    checkAll(topic, false);
+  }
+
+  /// The same for a topic to which transactions have copied each partition.
+  public void checkAllCopiedTo(String copy) {
+    checkAll(copy, true);
+  }
+
+  private void checkAll(String name, boolean isCopy) {
+    assertThat(counts(acknowledged)).as("acknowledged records").isEqualTo(counts(sent));
+    assertThat(check(name, isCopy))
+        .as("records in the partitions of " + name)
+        .isEqualTo(counts(sent));
   }
 
   @Override
@@ -170,53 +181,33 @@ public final class CheckedLoad implements AutoCloseable {
     }
   }
 
-  /// Reads a partition from its start until it has seen at least `count` numbers, or all that is
-  /// there if that is more when it begins; returns how many it saw.
-  private long check(int partition, long count) {
-    assertThat(failures).as("failures of the producer").isEmpty();
-    TopicPartition source = new TopicPartition(topic, partition);
-    try (Consumer<String, String> consumer = clients.consumer("max.poll.records", 10_000)) {
-      consumer.assign(List.of(source));
-      consumer.seekToBeginning(List.of(source));
-      AtomicLong next = new AtomicLong();
-      Await.untilTrue(
-          "partition " + partition + " holds the " + count + " acknowledged numbers",
-          () -> {
-            for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(200))) {
-              expectNext(record, next.getAndIncrement());
-            }
-            return next.get() >= count;
-          });
-      return finished ? drain(consumer, source, next) : next.get();
-    }
+  /// Reads until all numbers are there that are acknowledged now. A wrong record ends the wait.
+  ///
+  /// @return the number of records in each partition
+  private List<Long> check(String name, boolean isCopy) {
+    requireNoFailure();
+    List<Long> required = counts(acknowledged);
+    return Await.until(
+        name + " holds the acknowledged numbers, " + required,
+        () -> read(name, isCopy),
+        found -> IntStream.range(0, partitions).allMatch(i -> found.get(i) >= required.get(i)));
   }
 
-  private static long drain(
-      Consumer<String, String> consumer, TopicPartition source, AtomicLong next) {
-    long end = consumer.endOffsets(List.of(source)).getOrDefault(source, 0L);
-    Await.untilTrue(
-        source + " is read to " + end,
-        () -> {
-          for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(200))) {
-            expectNext(record, next.getAndIncrement());
-          }
-          return consumer.position(source) >= end;
-        });
-    return next.get();
+  private List<Long> read(String name, boolean isCopy) {
+    String isolation = isCopy ? "read_committed" : "read_uncommitted";
+    var byPartition =
+        clients.readAll(name, "max.poll.records", 10_000, "isolation.level", isolation).stream()
+            .collect(Collectors.groupingBy(ConsumerRecord::partition));
+    List<Long> counts = new ArrayList<>();
+    for (int partition = 0; partition < partitions; partition++) {
+      var records = byPartition.getOrDefault(partition, List.of());
+      assertThat(Ledger.compareNumbers(name + "-" + partition, records, isCopy)).isEmpty();
+      counts.add((long) records.size());
+    }
+    return counts;
   }
 
-  /// An error, so that the waiting around it ends at once.
-  public static void expectNext(ConsumerRecord<String, String> record, long expected) {
-    if (record.offset() != expected || !record.value().equals(Long.toString(expected))) {
-      throw new AssertionError(
-          "number "
-              + expected
-              + " expected, found "
-              + record.value()
-              + " at offset "
-              + record.offset()
-              + " of partition "
-              + record.partition());
-    }
+  private static List<Long> counts(AtomicLongArray byPartition) {
+    return IntStream.range(0, byPartition.length()).mapToObj(byPartition::get).toList();
   }
 }

@@ -1,8 +1,11 @@
 package io.millrace.acceptance.hostile;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.CheckedLoad;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Ledger;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Queue;
@@ -57,13 +60,9 @@ final class Neighbours implements AutoCloseable {
 
   /// The node has all of it still.
   void mustBeStored(Clients clients) {
-    long number = 0;
-    for (ConsumerRecord<String, String> record : clients.readAll(topic)) {
-      CheckedLoad.expectNext(record, number++);
-    }
-    if (number != sent) {
-      throw new AssertionError(number + " of " + sent + " records are stored");
-    }
+    var stored = clients.readAll(topic);
+    assertThat(Ledger.compareNumbers(topic, stored, false)).isEmpty();
+    assertThat((long) stored.size()).as("stored records").isEqualTo(sent);
   }
 
   private void read() {
@@ -71,7 +70,8 @@ final class Neighbours implements AutoCloseable {
     try {
       while (!closed) {
         for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(50))) {
-          CheckedLoad.expectNext(record, read.get());
+          assertThat(record.offset()).isEqualTo(read.get());
+          assertThat(record.value()).isEqualTo(read.toString());
           read.incrementAndGet();
         }
         consumer.commitSync();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Await;
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Ledger;
 import io.millrace.acceptance.year.Applications;
-import io.millrace.acceptance.year.Ledger;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

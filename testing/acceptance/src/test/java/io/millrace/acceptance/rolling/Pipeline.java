@@ -1,24 +1,18 @@
 package io.millrace.acceptance.rolling;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.millrace.acceptance.harness.Await;
+import io.millrace.acceptance.harness.CheckedLoad;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Software;
 import io.millrace.acceptance.harness.TestCluster;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
@@ -26,24 +20,21 @@ import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
-/// Continuous load during a [RollingUpgrade]. An idempotent producer writes numbers, and a consumer
-/// group copies them to another topic in transactions. Every fifth transaction is aborted.
+/// Continuous load during a [RollingUpgrade]. A [CheckedLoad] writes numbers, and a consumer group
+/// copies them to another topic in transactions. Every fifth transaction is aborted.
 public final class Pipeline implements AutoCloseable {
 
   public static final String INPUT = "input";
   private static final String OUTPUT = "output";
   private static final int PARTITIONS = 3;
-  private static final int BATCH = 30;
+  private static final int PROGRESS_RECORDS = 60;
   private static final int TIMEOUT_MS = (int) RollingUpgrade.PATIENCE.toMillis();
 
   private final TestCluster cluster;
-  private final Producer<String, String> source;
-  private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
-  private final AtomicInteger acknowledged = new AtomicInteger();
+  private final CheckedLoad source;
+  private final ExecutorService thread = Executors.newSingleThreadExecutor();
   private final AtomicInteger copied = new AtomicInteger();
-  private final Future<?> producing;
   private final Future<?> copying;
-  private volatile boolean finishing;
   private volatile boolean closed;
 
   /// Whether all brokers ran the distribution under test when the last transaction began.
@@ -56,9 +47,9 @@ public final class Pipeline implements AutoCloseable {
     var topics =
         Stream.of(INPUT, OUTPUT).map(name -> new NewTopic(name, PARTITIONS, (short) 3)).toList();
     Clients.get(cluster.clients().admin().createTopics(topics).all());
-    source = cluster.clients().producer("linger.ms", 5);
-    producing = threads.scheduleWithFixedDelay(this::produce, 0, 500, TimeUnit.MILLISECONDS);
-    copying = threads.submit(this::copy);
+    var producer = cluster.clients().producer("linger.ms", 500, "delivery.timeout.ms", 60_000);
+    source = new CheckedLoad(cluster.clients(), producer, INPUT, PARTITIONS, Duration.ofMillis(50));
+    copying = thread.submit(this::copy);
     awaitProgress();
   }
 
@@ -69,17 +60,6 @@ public final class Pipeline implements AutoCloseable {
       RollingUpgrade.start(cluster, id, software);
       awaitProgress();
       System.out.println("replaced node " + id + " after " + copied + " records");
-    }
-  }
-
-  private synchronized void produce() {
-    if (!finishing) {
-      IntStream.range(acknowledged.get(), acknowledged.get() + BATCH)
-          .mapToObj(n ->
-              source.send(new ProducerRecord<>(INPUT, n % PARTITIONS, null, Integer.toString(n))))
-          .toList()
-          .forEach(Clients::get);
-      acknowledged.addAndGet(BATCH);
     }
   }
 
@@ -151,49 +131,38 @@ public final class Pipeline implements AutoCloseable {
   }
 
   private void awaitProgress() {
-    awaitCopied(acknowledged.get() + 2 * BATCH);
+    awaitCopied(source.acknowledgedCount() + PROGRESS_RECORDS);
   }
 
-  private void awaitCopied(int count) {
+  private void awaitCopied(long count) {
     Await.until(
         count + " records are copied",
         RollingUpgrade.PATIENCE,
         copied::get,
-        now -> now >= count || producing.isDone() || copying.isDone());
-    Stream.of(producing, copying).filter(Future::isDone).forEach(Clients::get);
+        now -> {
+          source.requireNoFailure();
+          return now >= count || copying.isDone();
+        });
+    if (copying.isDone()) {
+      Clients.get(copying);
+    }
   }
 
   /// Ends the load, and checks that both topics have every acknowledged record once and in order.
   public void verify() {
-    synchronized (this) {
-      finishing = true;
-    }
-    awaitCopied(acknowledged.get());
+    awaitCopied(source.finish());
     closed = true;
     Clients.get(copying);
-    List<String> expected =
-        IntStream.range(0, acknowledged.get())
-            .boxed()
-            .sorted(Comparator.comparing(n -> n % PARTITIONS))
-            .map(String::valueOf)
-            .toList();
-    for (String topic : List.of(INPUT, OUTPUT)) {
-      // The last transaction's markers may still be in flight.
-      Await.untilAsserted(
-          topic + " is complete",
-          () ->
-              assertThat(cluster.clients().readAll(topic, "isolation.level", "read_committed"))
-                  .extracting(ConsumerRecord::value)
-                  .isEqualTo(expected));
-    }
+    source.checkAllOnceAndInOrder();
+    source.checkAllCopiedTo(OUTPUT);
   }
 
   @Override
   public void close() {
     closed = true;
-    threads.shutdownNow();
-    source.close(Duration.ZERO);
-    threads.close();
+    thread.shutdownNow();
+    source.close();
+    thread.close();
   }
 
   private boolean hasOnlyCurrentBrokers() {

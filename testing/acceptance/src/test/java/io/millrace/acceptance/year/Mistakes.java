@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Ledger;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.year.Runbook.Victim;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.millrace.acceptance.year;
 
+import io.millrace.acceptance.harness.Ledger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import io.millrace.acceptance.harness.BootstrapName;
 import io.millrace.acceptance.harness.Clients;
 import io.millrace.acceptance.harness.Commands;
 import io.millrace.acceptance.harness.FreePorts;
+import io.millrace.acceptance.harness.Ledger;
 import io.millrace.acceptance.harness.Program;
 import io.millrace.acceptance.harness.SmallDisk;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.millrace.acceptance.year;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.acceptance.harness.Ledger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

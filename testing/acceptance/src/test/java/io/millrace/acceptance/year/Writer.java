@@ -1,6 +1,7 @@
 package io.millrace.acceptance.year;
 
 import io.millrace.acceptance.harness.Clients;
+import io.millrace.acceptance.harness.Ledger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

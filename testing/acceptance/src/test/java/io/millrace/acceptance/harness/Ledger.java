@@ -1,4 +1,4 @@
-package io.millrace.acceptance.year;
+package io.millrace.acceptance.harness;
 
 import static java.util.stream.Collectors.groupingBy;
 
@@ -40,7 +40,7 @@ public final class Ledger {
           Objects.hashCode(record.value()));
     }
 
-    static Entry of(int partition, Record stored) {
+    public static Entry of(int partition, Record stored) {
       return new Entry(
           Long.parseLong(Utils.utf8(stored.headers()[0].value())),
           partition,
@@ -49,14 +49,14 @@ public final class Ledger {
           stored.hasValue() ? Utils.utf8(stored.value()).hashCode() : 0);
     }
 
-    boolean isSupersededBy(Entry later) {
+    public boolean isSupersededBy(Entry later) {
       return later.partition == partition && later.key.equals(key) && later.offset > offset;
     }
   }
 
   /// A record that an application is about to send.
-  record Draft(long id, ProducerRecord<String, String> record) {
-    Entry at(int partition, long offset) {
+  public record Draft(long id, ProducerRecord<String, String> record) {
+    public Entry at(int partition, long offset) {
       return new Entry(id, partition, offset, record.key(), Objects.hashCode(record.value()));
     }
   }
@@ -82,7 +82,8 @@ public final class Ledger {
   private long nextId;
 
   /// @param padding the approximate size of the value; negative for a tombstone
-  synchronized Draft draft(String topic, @Nullable Integer partition, String key, int padding) {
+  public synchronized Draft draft(
+      String topic, @Nullable Integer partition, String key, int padding) {
     long id = nextId++;
     String value = padding < 0 ? null : "record-" + id + "." + "x".repeat(padding);
     var record = new ProducerRecord<>(topic, partition, key, value);
@@ -92,7 +93,7 @@ public final class Ledger {
   }
 
   /// Call it before a record is sent outside a transaction.
-  synchronized void attempt(Draft draft) {
+  public synchronized void attempt(Draft draft) {
     uncommitted.remove(draft.id());
     inDoubt.add(draft.id());
   }
@@ -100,7 +101,7 @@ public final class Ledger {
   /// Call it before a transaction commits. If one of its records is read, all are required.
   ///
   /// @param topics by record
-  synchronized void attemptCommit(Map<Entry, String> topics) {
+  public synchronized void attemptCommit(Map<Entry, String> topics) {
     var transaction = new HashMap<>(topics);
     for (Entry entry : topics.keySet()) {
       uncommitted.remove(entry.id());
@@ -108,7 +109,7 @@ public final class Ledger {
     }
   }
 
-  synchronized void acknowledge(String topic, Entry entry) {
+  public synchronized void acknowledge(String topic, Entry entry) {
     resolveDoubt(topic, entry);
     require(topic, entry);
   }
@@ -122,7 +123,7 @@ public final class Ledger {
     }
   }
 
-  synchronized void require(String topic, Entry entry) {
+  public synchronized void require(String topic, Entry entry) {
     required.computeIfAbsent(topic, _ -> new TreeMap<>()).put(entry.id(), entry);
   }
 
@@ -131,7 +132,7 @@ public final class Ledger {
   }
 
   /// These records may be missing from the topic from now on.
-  synchronized void release(String topic, Predicate<Entry> released) {
+  public synchronized void release(String topic, Predicate<Entry> released) {
     required.getOrDefault(topic, new HashMap<>()).values().removeIf(released);
     for (Map<Entry, String> transaction : commitsInDoubt.values()) {
       transaction
@@ -141,7 +142,7 @@ public final class Ledger {
   }
 
   /// A `read_committed` consumer has received this record.
-  synchronized void deliver(String topic, Entry entry) {
+  public synchronized void deliver(String topic, Entry entry) {
     delivered.add(entry.id());
     resolveDoubt(topic, entry);
     if (uncommitted.contains(entry.id())) {
@@ -154,13 +155,13 @@ public final class Ledger {
   }
 
   /// The cluster has acknowledged that the record's consumer is done with it.
-  synchronized void consume(String topic, Entry entry) {
+  public synchronized void consume(String topic, Entry entry) {
     consumed.computeIfAbsent(topic, _ -> new HashSet<>()).add(entry.id());
   }
 
   /// No fault explains an unreadable record, an internal error of a broker, or an exception outside
   /// Kafka's own. Only the Java client's race with a revocation also throws one of the last kind.
-  synchronized void onConsumerError(Throwable error) {
+  public synchronized void onConsumerError(Throwable error) {
     boolean explained =
         error instanceof KafkaException
             || String.valueOf(error.getMessage()).startsWith("No current assignment");
@@ -177,11 +178,11 @@ public final class Ledger {
   }
 
   /// The records of these topics may be delivered again.
-  synchronized void forgetConsumed(List<String> topics) {
+  public synchronized void forgetConsumed(List<String> topics) {
     topics.forEach(consumed::remove);
   }
 
-  synchronized List<Entry> undelivered(String topic) {
+  public synchronized List<Entry> undelivered(String topic) {
     return required(topic).stream().filter(it -> !delivered.contains(it.id())).toList();
   }
 
@@ -214,6 +215,26 @@ public final class Ledger {
     report(
         topic, "uncommitted", read.stream().filter(it -> uncommitted.contains(it.id())).toList());
     release(topic, Set.copyOf(missing)::contains);
+  }
+
+  /// Compares the records of one partition with the numbers from 0 on, which need no id header.
+  ///
+  /// @param hasGaps whether other records lie between them. If not, a number is also its offset
+  /// @return the violations
+  public static List<String> compareNumbers(
+      String topic, List<ConsumerRecord<String, String>> read, boolean hasGaps) {
+    var ledger = new Ledger();
+    for (long number = 0; number < read.size(); number++) {
+      ledger.require(topic, new Entry(number, 0, number, "", Long.toString(number).hashCode()));
+    }
+    List<Entry> entries = new ArrayList<>();
+    for (var record : read) {
+      long offset = hasGaps ? entries.size() : record.offset();
+      entries.add(
+          new Entry(Long.parseLong(record.value()), 0, offset, "", record.value().hashCode()));
+    }
+    ledger.compare(topic, entries, false);
+    return ledger.takeViolations();
   }
 
   private void report(String topic, String fault, List<Entry> entries) {

@@ -1,10 +1,11 @@
-package io.millrace.acceptance.year;
+package io.millrace.acceptance.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.acceptance.harness.Smoke;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -107,6 +108,33 @@ class LedgerTest {
     ledger.onConsumerError(new IllegalStateException("Unexpected error code 87 while fetching"));
     ledger.onConsumerError(new KafkaException("while fetching", new CorruptRecordException("CRC")));
     assertThat(ledger.takeViolations()).hasSize(3);
+  }
+
+  @Test
+  void numbersMustBeCompleteOnceAndInOrder() {
+    assertThat(compareNumbers(1, false, 0, 1, 2)).isEmpty();
+    assertThat(compareNumbers(1, false, 0, 2)).isNotEmpty();
+    assertThat(compareNumbers(1, false, 0, 0)).anyMatch(it -> it.contains("duplicated"));
+    assertThat(compareNumbers(2, true, 1, 0))
+        .singleElement()
+        .asString()
+        .contains("2 missing or changed");
+  }
+
+  @Test
+  void aNumberIsItsOffsetUnlessThePartitionHasGaps() {
+    assertThat(compareNumbers(2, true, 0, 1)).isEmpty();
+    assertThat(compareNumbers(2, false, 0, 1)).anyMatch(it -> it.contains("changed"));
+  }
+
+  private static List<String> compareNumbers(int offsetStep, boolean hasGaps, int... numbers) {
+    var read =
+        IntStream.range(0, numbers.length)
+            .mapToObj(i ->
+                new ConsumerRecord<>(
+                    TOPIC, 0, (long) i * offsetStep, "", Integer.toString(numbers[i])))
+            .toList();
+    return Ledger.compareNumbers(TOPIC, read, hasGaps);
   }
 
   private List<String> compare(boolean compacted, Ledger.Entry... read) {
