@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
@@ -92,7 +93,10 @@ public final class PartitionCorruption {
   ///
   /// @return null if the replica has no log
   private <T> @Nullable T maintained(LogOwner.LogFunction<T> step) throws IOException {
-    return guard.step(_ -> replica.lifecycle().hasLog() ? step.apply(replica.log()) : null);
+    Optional<T> result =
+        guard.step(_ ->
+            Optional.ofNullable(replica.lifecycle().hasLog() ? step.apply(replica.log()) : null));
+    return result.orElse(null);
   }
 
   private RepairOutcome write(RangeWrite write) throws IOException {
