@@ -304,6 +304,7 @@ final class HeadItem {
         item,
         note -> {
           segments.linkInto(item.folder(), note.extent().end(), endOffset);
+          LostSegments.recordSizes(trash.disk, item.folder(), note.extent().end());
           return note.with(note.extent().continuedBy(log, endOffset), note.keepBelow());
         });
   }

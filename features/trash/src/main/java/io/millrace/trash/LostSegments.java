@@ -2,19 +2,69 @@ package io.millrace.trash;
 
 import io.millrace.log.format.LogFiles;
 import io.millrace.log.format.SegmentManifest;
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.runtime.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/// Finds the segments of a deleted log that another program has removed or shortened in the trash.
-/// A restore would take them for the gaps of compaction, and then discard the complete copies.
+/// Finds the segments that another program has removed or shortened in the trash. A restore would
+/// take them for the gaps of compaction, and then discard the complete copies.
 ///
-/// The manifest has the sizes of the sealed segments only. It lists the active segment if that has
-/// aborted transactions, but with its end at the time of the last write of the manifest. [Staging]
-/// therefore reads the active segment to find its end.
+/// A head item has an empty file for each segment, whose name has the size. That costs no sync.
+///
+/// A deleted log has its manifest instead. That has the sizes of the sealed segments only. It lists
+/// the active segment if that has aborted transactions, but with its end at the time of the last
+/// write of the manifest. [Staging] therefore reads the active segment to find its end.
 final class LostSegments {
+  private static final String SIZE = ".size-";
+  private static final Pattern SIZE_FILE = Pattern.compile("\\d{20}\\.size-(\\d{1,18})");
+
   private LostSegments() {}
+
+  /// Records the sizes of the segments that a head item has just linked. Blocks.
+  static void recordSizes(Disk disk, Path folder, long fromOffset) throws IOException {
+    List<String> names = disk.list(folder);
+    Set<Long> recorded = sizes(names).keySet();
+    for (String name : names) {
+      long base = LogFiles.offsetOf(name);
+      if (LogFiles.is(name, LogFiles.LOG) && base >= fromOffset && !recorded.contains(base)) {
+        disk.open(LogFiles.file(folder, base, SIZE + disk.size(folder.resolve(name)))).release();
+      }
+    }
+  }
+
+  /// As [#check], for a head item. Segments that an earlier release has linked pass.
+  static TrashNote checkHead(Disk disk, Path folder, TrashNote note) throws IOException {
+    NavigableMap<Long, Long> sizes = sizes(disk.list(folder)).headMap(note.extent().end(), false);
+    long lost = 0;
+    for (Map.Entry<Long, Long> segment : sizes.entrySet()) {
+      long base = segment.getKey();
+      long end = Objects.requireNonNullElse(sizes.higherKey(base), note.extent().end());
+      if (SegmentFiles.size(disk, LogFiles.file(folder, base, LogFiles.LOG)) < segment.getValue()) {
+        lost += Math.max(0, end - Math.max(base, note.extent().start()));
+      }
+    }
+    return note.plusSkippedOffsets(lost);
+  }
+
+  private static NavigableMap<Long, Long> sizes(List<String> names) {
+    NavigableMap<Long, Long> sizes = new TreeMap<>();
+    for (String name : names) {
+      Matcher size = SIZE_FILE.matcher(name);
+      if (size.matches()) {
+        sizes.put(LogFiles.offsetOf(name), Long.valueOf(size.group(1)));
+      }
+    }
+    return sizes;
+  }
 
   /// Blocks, and changes no file.
   ///

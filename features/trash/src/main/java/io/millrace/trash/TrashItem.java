@@ -81,6 +81,8 @@ public final class TrashItem {
     try {
       if (current.cause().isWholeLog()) {
         current = LostSegments.check(disk, folder, current);
+      } else if (current.cause().isHead()) {
+        current = LostSegments.checkHead(disk, folder, current);
       }
     } catch (NoSuchFileException _) {
       // The item was removed meanwhile, which a restore detects.

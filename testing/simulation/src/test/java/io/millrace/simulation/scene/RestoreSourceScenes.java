@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 
 /// A restore returns a topic whatever its past, and never changes the files that it reads.
 public final class RestoreSourceScenes {
@@ -77,6 +78,25 @@ public final class RestoreSourceScenes {
     c.disk().rename(aside, segment);
     c.restore("orders", null);
     c.expect(ORDERS, records);
+  }
+
+  public static void aMissingSegmentOfATrimReturnsWhenItIsPutBack() throws IOException {
+    var c = new TrashCluster(1, QUICK, Map.of());
+    c.write(20);
+    List<String> records = read(c.site, ORDERS);
+    c.admin.deleteRecords(ORDERS, 18).maybeThrow();
+    c.run(3);
+    Path segment = segments(c).get(1);
+    Path aside = Path.of("/aside");
+    c.disk().rename(segment, aside);
+
+    assertThatThrownBy(() -> c.restore("orders", "part")).hasMessageContaining("loses-records");
+    c.restore("orders", "part", "loses-records");
+    assertThat(read(c.site, new TopicPartition("part", 0))).hasSizeBetween(1, records.size() - 1);
+
+    c.disk().rename(aside, segment);
+    c.restore("orders", "copy");
+    c.expect(COPY, records);
   }
 
   /// The manifest has no size for the active segment, and a restore trusts flushed records.
