@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /// Chooses the rates that one broker is offered. A run lasts until its backlog is read, so no rate
-/// is more than twice one that the broker has delivered.
+/// after the first is more than twice one that the broker has delivered.
 final class Rates {
   /// The rate counts until the last record is read, so a short run never delivers all of it.
   static final double DELIVERED_SHARE = 0.8;
 
   private static final double BACKLOG_P99_MS = 1_000;
   private static final double IDLE_CORES = 0.4;
-  private static final double FIRST_SHARE = 0.125;
+  private static final double FIRST_SHARE = 0.25;
   private static final double MIN_GAIN = 1.2;
   private static final int MAX_DOUBLINGS = 6;
 
@@ -31,7 +31,6 @@ final class Rates {
   Rates(PacedLoad load, double fullRate) {
     this.load = load;
     this.fullRate = fullRate;
-    delivered = FIRST_SHARE * fullRate;
   }
 
   static boolean isCarried(double rate, double delivered, double p99Ms) {
@@ -60,7 +59,7 @@ final class Rates {
 
   /// Approaches the full rate from below.
   Measurement warmUp(double seconds) throws IOException {
-    return offer(Math.min(fullRate, 2 * delivered), seconds);
+    return offer(Math.min(fullRate, nextRate()), seconds);
   }
 
   /// Doubles the offered rate while that raises the delivered one, and returns the run that
@@ -70,7 +69,7 @@ final class Rates {
     double before;
     do {
       before = delivered;
-      runs.add(offer(2 * before, seconds));
+      runs.add(offer(nextRate(), seconds));
     } while (delivered > MIN_GAIN * before && runs.size() < MAX_DOUBLINGS);
     return Collections.max(
             runs, Comparator.comparingDouble(it -> it.value(Metric.RECORDS_PER_SECOND)))
@@ -79,6 +78,10 @@ final class Rates {
 
   Measurement measure(double rate, double seconds) throws IOException {
     return load.measure(rate, seconds);
+  }
+
+  private double nextRate() {
+    return delivered == 0 ? FIRST_SHARE * fullRate : 2 * delivered;
   }
 
   private Measurement offer(double rate, double seconds) throws IOException {

@@ -32,6 +32,15 @@ class RatesTest {
   }
 
   @Test
+  void theCapacityOfASlowBrokerIsMeasuredToo() throws IOException {
+    Rates rates = rates(40);
+    var _ = rates.highest(1);
+
+    assertThat(offered).containsExactly(250.0, 80.0);
+    assertThat(rates.capacity()).isEqualTo(40);
+  }
+
+  @Test
   void aHighLatencyDoesNotEndTheSearch() throws IOException {
     var rates = new Rates((rate, _) -> run(0.7 * rate, 600), 1_000);
 
