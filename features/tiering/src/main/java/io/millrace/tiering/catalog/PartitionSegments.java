@@ -26,6 +26,7 @@ public final class PartitionSegments {
   private int imageEpoch;
   private long createdBy = Long.MAX_VALUE;
   private boolean seenInImage;
+  private boolean announced;
 
   PartitionSegments(TopicIdPartition partition) {
     this.partition = partition;
@@ -57,6 +58,12 @@ public final class PartitionSegments {
   /// The highest in which a leader has written.
   public int leaderEpoch() {
     return leaderEpoch;
+  }
+
+  /// Whether Kafka or a restore wrote the last record, which then shows neither that the topic was
+  /// created, nor its leader epoch.
+  public boolean isAnnounced() {
+    return announced;
   }
 
   /// The highest leader epoch that this broker has seen, also after the topic is deleted.
@@ -109,6 +116,7 @@ public final class PartitionSegments {
       return;
     }
     createdBy = writer.imageOffset();
+    announced = writer.equals(SegmentRecords.Writer.UNKNOWN);
     if (change.record() instanceof RemoteLogSegmentMetadataUpdate update) {
       update(update, change);
     } else if (change.record() instanceof RemoteLogSegmentMetadata begun

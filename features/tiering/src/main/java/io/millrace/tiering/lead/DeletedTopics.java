@@ -118,6 +118,7 @@ public final class DeletedTopics {
     return !progress.marked
         && !progress.foreign
         && !exists(partition.topicId())
+        && catalog.segmentsOf(partition) != null
         && isInTrash(partition);
   }
 

@@ -2,6 +2,7 @@ package io.millrace.tiering.lead;
 
 import io.millrace.metadata.identity.MetadataRestores;
 import io.millrace.runtime.Invariant;
+import io.millrace.tiering.catalog.Change;
 import io.millrace.tiering.catalog.RemoteSegment;
 import io.millrace.tiering.lead.Garbage.Stop;
 import io.millrace.tiering.lead.Garbage.Verdict;
@@ -16,6 +17,7 @@ import io.millrace.tiering.store.transfer.Call;
 import io.millrace.trash.TrashRules;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -53,6 +55,11 @@ final class LiveCollection {
 
   /// The duty for the segments in the catalog.
   Duty.@Nullable Task decideSegments(TierView view) {
+    if (view.segments().isAnnounced() && !view.chain().links().isEmpty()) {
+      // An update that changes nothing lets every broker recognize the topic's later deletion.
+      RemoteSegment any = view.chain().links().getLast().segment();
+      return then -> reign.write(List.of(Change.retiring(reign.host(), any, false)), then);
+    }
     if (view.config().tier().enabled()
         && view.segments().all().size() == view.chain().links().size()
         && view.segments().all().stream().noneMatch(RemoteSegment::retired)) {

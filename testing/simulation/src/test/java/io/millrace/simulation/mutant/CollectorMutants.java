@@ -78,6 +78,10 @@ final class CollectorMutants {
             "CollectorScenes.aLeaderWithoutTheEntryKeepsItsSegmentsUntilThePurge",
             in(LIVE, "find").takes("erasedBelow", 0L)),
         of(
+            "misses the deletion of a restored topic",
+            "CollectorScenes.aRestoredTopicWithoutNewUploadsIsCollectedAfterARestart",
+            in(LIVE, "decideSegments").takes("isAnnounced", false)),
+        of(
             "misses late uploads of deleted topics",
             "CollectorScenes.aLateUploadOfADeletedTopicGoesAfterARestart",
             in(DELETED, "listPeriodically").isEmpty()));

@@ -8,11 +8,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.tiering.catalog.Catalog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /// The store is emptied in the end, and no earlier than the trash allows.
 public final class CollectorScenes {
@@ -63,6 +68,17 @@ public final class CollectorScenes {
     assertThat(c.objects()).containsAll(objects);
 
     c.run(RETENTION_SECONDS / 2);
+    awaitEmpty(c);
+  }
+
+  public static void aRestoredTopicWithoutNewUploadsIsCollectedAfterARestart() {
+    var c = withSegments(WITH_TRASH);
+    announce(c);
+    c.run(1);
+    c.delete("orders");
+    c.powerCycle();
+
+    c.purge("orders");
     awaitEmpty(c);
   }
 
@@ -172,6 +188,16 @@ public final class CollectorScenes {
     c.run(3);
     assertThat(segments(c)).isNotEmpty();
     return c;
+  }
+
+  /// Repeats the catalog's records without their headers, as `tier restore` writes them.
+  static void announce(TrashCluster c) {
+    var catalog = new TopicPartition(Catalog.TOPIC, 0);
+    var records =
+        c.site.records(catalog).stream()
+            .map(it -> new SimpleRecord(-1, null, it.value()))
+            .toArray(SimpleRecord[]::new);
+    c.site.produce(catalog, MemoryRecords.withRecords(Compression.NONE, records)).maybeThrow();
   }
 
   static List<String> segments(TrashCluster c) {

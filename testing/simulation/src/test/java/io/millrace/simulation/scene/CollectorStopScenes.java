@@ -20,10 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /// One scene for each condition that stops the collector of remote objects.
 public final class CollectorStopScenes {
@@ -108,12 +105,8 @@ public final class CollectorStopScenes {
   public static void announcedSegmentsOutliveTheEarlierDeletionOfTheirTopic() {
     var c = withSegments(Map.of("trash.enable", "true"));
     List<String> objects = segments(c);
-    var announcement =
-        c.site.records(CATALOG).stream()
-            .map(it -> new SimpleRecord(-1, null, it.value()))
-            .toArray(SimpleRecord[]::new);
     c.delete("orders");
-    c.site.produce(CATALOG, MemoryRecords.withRecords(Compression.NONE, announcement)).maybeThrow();
+    CollectorScenes.announce(c);
 
     c.run(CollectorScenes.RETENTION_SECONDS);
     expectKept(c, objects);
