@@ -31,8 +31,7 @@ class StaleListingsTest {
   void onlyGarbageIsDeletedAndTheBucketEndsEmpty() throws IOException {
     try (var s3 = new S3Server()) {
       s3.gate.delayListings(Duration.ofSeconds(3));
-      String[] settings = settings(s3);
-      LocalCluster lost = LocalCluster.ofOne(directory.resolve("lost"), settings);
+      LocalCluster lost = LocalCluster.ofOne(directory.resolve("lost"), settings(s3, 3_600));
       TieredTopic topic;
       long end;
       lost.start();
@@ -53,7 +52,7 @@ class StaleListingsTest {
         lost.stop();
       }
 
-      LocalCluster next = LocalCluster.ofOne(directory.resolve("next"), settings);
+      LocalCluster next = LocalCluster.ofOne(directory.resolve("next"), settings(s3, 5));
       next.start();
       try (Clients clients = new Clients(next.bootstrap())) {
         // A takeover reads its own writes from listings.
@@ -68,9 +67,6 @@ class StaleListingsTest {
 
         Path late = s3.objects("\\.000\\.log").getLast();
         get(clients.admin().deleteTopics(List.of(topic.name)).all());
-        Await.until(
-            "the entry", () -> next.millrace("trash", "list"), out -> out.contains(topic.name));
-        next.millrace("trash", "purge", topic.name, "--execute");
         awaitGone(s3, topic.name + "/");
         collectLateUpload(s3, late);
       } finally {
@@ -94,13 +90,14 @@ class StaleListingsTest {
     return Commands.run(List.of("tier", "verify", "-c", file.toString())).out();
   }
 
-  /// With the trash, and a grace period of five seconds.
-  private String[] settings(S3Server s3) throws IOException {
+  /// With a grace period of five seconds.
+  private String[] settings(S3Server s3, int trashSeconds) throws IOException {
     List<String> lines =
         Stream.of(
                 s3.settings("stale"),
                 TieredTopic.QUICK.stream().filter(it -> !it.startsWith("trash.")).toList(),
                 List.of(
+                    "trash.retention.ms=" + trashSeconds * 1_000,
                     "remote.log.manager.task.retry.backoff.ms=100",
                     "remote.log.manager.task.retry.backoff.max.ms=250"))
             .flatMap(List::stream)
