@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -153,13 +154,13 @@ public final class CollectorScenes {
     var c = withSegments(WITH_TRASH);
     SimulatedNode node = c.site.leader(ORDERS);
     c.delete("orders");
+    var killed = new AtomicBoolean();
     c.bucket.observe((key, _) -> {
-      if (key.startsWith("segments/copy/") && node.isUp()) {
+      if (key.startsWith("segments/copy/") && !killed.getAndSet(true)) {
         node.kill();
       }
     });
     assertThatThrownBy(() -> c.restore("orders", "copy"));
-    c.bucket.observe((_, _) -> {});
     c.startStoppedNodes();
     assertThat(c.objects()).anyMatch(it -> it.startsWith("segments/copy/"));
 

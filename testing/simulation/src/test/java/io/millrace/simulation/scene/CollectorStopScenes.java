@@ -19,6 +19,7 @@ import io.millrace.virtual.DiskSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -148,8 +149,10 @@ public final class CollectorStopScenes {
     c.clusters.await("an election", () -> c.site.leader(ORDERS) == successor);
     c.run(3);
     List<String> objects = segments(c);
+    var losing = new AtomicBoolean(true);
     c.bucket.observe((key, object) -> {
-      if (object != null
+      if (losing.get()
+          && object != null
           && key.endsWith(".manifest")
           && object.writer().name().equals(successor.name())) {
         c.bucket.delete(key, c.clusters.world.nanos());
@@ -159,7 +162,7 @@ public final class CollectorStopScenes {
     c.run(10);
     assertThat(segments(c)).containsAll(objects).hasSizeGreaterThan(objects.size());
 
-    c.bucket.observe((_, _) -> {});
+    losing.set(false);
     c.clusters.heal();
     awaitGone(c, objects.subList(0, 1));
   }
