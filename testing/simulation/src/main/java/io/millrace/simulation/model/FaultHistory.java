@@ -37,6 +37,8 @@ public final class FaultHistory {
           FaultKind.EMPTY_CLUSTER,
           FaultKind.EMPTY_VOTERS);
 
+  private static final Set<FaultKind> WRONG_CLOCKS = EnumSet.of(FaultKind.CLOCK_JUMP, FaultKind.WRONG_CLOCK, FaultKind.COORDINATOR_CLOCK, FaultKind.SUSPEND);
+
   private final Map<String, FaultLog> logs = new TreeMap<>();
   private final Map<String, FaultLog> replicaRestores = new TreeMap<>();
 
@@ -96,6 +98,10 @@ public final class FaultHistory {
 
   Stream<Injection> replacements(String cluster) {
     return in(cluster).filter(it -> REPLACEMENTS.contains(it.kind()));
+  }
+
+  boolean hasWrongClock(String cluster) {
+    return in(cluster).anyMatch(it -> WRONG_CLOCKS.contains(it.kind()));
   }
 
   boolean hasReplacedCluster() {

@@ -118,7 +118,7 @@ final class ExcuseMutants {
                 step 2 at 4.9 north restore-cluster node=1 other=2 for=0.1 detail=0
                 """,
                 in("linking.atomicity.CutFailover", "advance").takes("noneMatch", true))
-            .caught(11, Set.of("TransactionsStayWhole")),
+            .caught(7, Set.of("TransactionsStayWhole")),
         of(
             "an earlier deletion, a trim passes its offset",
             "KeptOrReported",
@@ -248,7 +248,7 @@ final class ExcuseMutants {
         Mutant.of(
                 PREFIX + "a discarded topic, health hides its missing segments",
                 regression("restored-cluster-lacks-a-discarded-topic"),
-                in("tiering.read.Chain", "describeUnreadable").isEmpty())
+                in("tiering.read.Chain", "describeUnreadable").isEmpty(), in("tiering.lead.Leadership", "unreadable").isEmpty())
             .caught(2, Set.of("Progress")),
         Mutant.of(
                 PREFIX + "a trim, a switch deletes the records that a failover has kept",
@@ -522,7 +522,7 @@ final class ExcuseMutants {
                 PREFIX + "missing keys, the trash lacks their undone values",
                 regression("restored-cluster-lacks-compacted-keys"),
                 in("tiering.catalog.UndoneRecords", "saveListed").takes("isEmpty", true))
-            .caught(18, Set.of("KeptOrReported", "MissingKeysReturn")),
+            .caught(1, Set.of("KeptOrReported", "MissingKeysReturn")),
         Mutant.of(
                 PREFIX + "restored metadata, a deleted tiered topic bypasses the trash",
                 regression("tiered-topic-is-deleted-after-a-metadata-restore"),

@@ -1,5 +1,8 @@
 package io.millrace.simulation.client.producer;
 
+import io.millrace.simulation.audit.EveryRequestAnswered;
+import java.util.EnumSet;
+import java.util.Set;
 import io.millrace.simulation.audit.FencedWritesNothing;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
@@ -56,6 +59,9 @@ public final class BatchWriter {
 
   private record Batch(
       TopicPartition partition, int sequence, Receipt receipt, SimpleRecord[] records) {}
+
+  /// Any transaction may time out, or be fenced by the next process.
+  private static final Set<Errors> ABORTING = EnumSet.of(Errors.PRODUCER_FENCED, Errors.INVALID_PRODUCER_EPOCH, Errors.INVALID_PRODUCER_ID_MAPPING, Errors.INVALID_TXN_STATE, Errors.TRANSACTION_ABORTABLE);
 
   private final ClusterClient cluster;
 
@@ -190,8 +196,10 @@ public final class BatchWriter {
       default -> {
         if (error.exception() instanceof RetriableException) {
           refresh(then);
-        } else {
+        } else if ((identity.transactionalId() != null && ABORTING.contains(error)) || cluster.expected().allowsRefusal(error)) {
           then.accept(false);
+        } else {
+          throw EveryRequestAnswered.refused(cluster.name(), last);
         }
       }
     }
