@@ -149,7 +149,7 @@ class PackageCirclesTest {
         .resideOutsideOfPackages(inputs)
         .and()
         .haveNameNotMatching(
-            ".*\\.(Account|ProgramRun|ClusterRun|SeedRunner|FailureStory|Record(History|Pattern)|SharedWork|Workloads|AdminClient|Administrator|QueueWork(er)?|OrderWatch|KeysStayInOrder.*)")
+            ".*\\.(Account|ProgramRun|ClusterRun|SeedRunner|FailureStory|Record(History|Pattern)|CopyTracker.*|SharedWork|Workloads|AdminClient|Administrator|QueueWork(er)?|OrderWatch|KeysStayInOrder.*)")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(simulation("model"))

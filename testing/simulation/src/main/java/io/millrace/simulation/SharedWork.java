@@ -17,7 +17,6 @@ import io.millrace.simulation.client.SignIn;
 import io.millrace.simulation.client.application.Application;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.fault.AbandonedSessions;
-import io.millrace.simulation.fault.CopyTracker;
 import io.millrace.simulation.fault.StoredLogs;
 import io.millrace.simulation.link.LinkedClusters;
 import io.millrace.simulation.link.Site;

@@ -21,7 +21,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 ///
 /// A loss is excused only if a fault destroyed every copy: the batch was on a disk just before the
 /// fault, and on none just after it.
-final class Copies {
+public final class Copies {
   private static final Pattern SEGMENT = Pattern.compile("/[^/.]+/([^/]+-\\d+)/\\d+\\.log");
 
   /// @param log the name of the partition's folder
@@ -62,7 +62,7 @@ final class Copies {
   }
 
   /// The batches before the first torn or corrupt one.
-  static List<RecordBatch> validBatches(byte[] segment) {
+  public static List<RecordBatch> validBatches(byte[] segment) {
     List<RecordBatch> valid = new ArrayList<>();
     try {
       for (RecordBatch batch : MemoryRecords.readableRecords(ByteBuffer.wrap(segment)).batches()) {

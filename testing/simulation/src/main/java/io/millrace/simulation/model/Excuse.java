@@ -41,7 +41,8 @@ public enum Excuse implements Outcome {
   REUSED_OFFSET,
   /// A producer gets a sequence error after a rewind, or after the removal of its last batch.
   LOST_PRODUCER,
-  /// A valid request gets an error that is not retriable, because of a link, a command, a clock or a restore.
+  /// A valid request gets an error that is not retriable, because of a link, a command, a clock or
+  /// a restore.
   REFUSAL,
   /// Fencing and stable offsets are not checked after a switch, a command or a restore.
   TRANSACTION_STATE,

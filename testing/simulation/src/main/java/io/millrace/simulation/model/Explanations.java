@@ -120,7 +120,9 @@ public record Explanations(Model model, String cluster) {
     return grant(
         Excuse.REFUSAL,
         topic + " " + error,
-        (LINK_ERRORS.contains(error) && mayBeMirror()) || (error == Errors.INVALID_TIMESTAMP && model.faults.hasWrongClock(cluster)) || wasDisrupted(topic));
+        (LINK_ERRORS.contains(error) && mayBeMirror())
+            || (error == Errors.INVALID_TIMESTAMP && model.faults.hasWrongClock(cluster))
+            || wasDisrupted(topic));
   }
 
   /// Whether a producer's epoch or transaction may have ended or returned without its doing.

@@ -37,7 +37,12 @@ public final class FaultHistory {
           FaultKind.EMPTY_CLUSTER,
           FaultKind.EMPTY_VOTERS);
 
-  private static final Set<FaultKind> WRONG_CLOCKS = EnumSet.of(FaultKind.CLOCK_JUMP, FaultKind.WRONG_CLOCK, FaultKind.COORDINATOR_CLOCK, FaultKind.SUSPEND);
+  private static final Set<FaultKind> WRONG_CLOCKS =
+      EnumSet.of(
+          FaultKind.CLOCK_JUMP,
+          FaultKind.WRONG_CLOCK,
+          FaultKind.COORDINATOR_CLOCK,
+          FaultKind.SUSPEND);
 
   private final Map<String, FaultLog> logs = new TreeMap<>();
   private final Map<String, FaultLog> replicaRestores = new TreeMap<>();

@@ -217,13 +217,16 @@ public final class RemovedRecordsReturn {
   /// A second topic aborts its copy of an open transaction. A deleted topic gets the markers of
   /// decided commits, but its earlier entries do not. A coordinator that lags in the metadata may
   /// send them to the next topic of that name, and `transaction.version` 0 does not store whether a
-  /// transaction predates a deletion.
+  /// transaction predates a deletion. Restored metadata does not know of the deletion at all.
   private static boolean abortsCopy(FinalState end, Attempt command, List<Removal> removals) {
     if (!command.is("delete-topics")) {
       return command.is("trash/restore") || command.has("type", "unclean");
     }
     long doneNanos = end.operator.doneNanos(command);
     return removals.stream().anyMatch(it -> !(it.cause() instanceof Removal.Deletion))
+        || end.faults
+            .restores(command.step.cluster())
+            .anyMatch(it -> !it.wholeDisks() && it.undoes(command.acceptedNanos))
         || end.operator.any(it ->
             it.isAt(command.step.cluster())
                 && it.sentNanos < doneNanos

@@ -248,7 +248,8 @@ final class ExcuseMutants {
         Mutant.of(
                 PREFIX + "a discarded topic, health hides its missing segments",
                 regression("restored-cluster-lacks-a-discarded-topic"),
-                in("tiering.read.Chain", "describeUnreadable").isEmpty(), in("tiering.lead.Leadership", "unreadable").isEmpty())
+                in("tiering.read.Chain", "describeUnreadable").isEmpty(),
+                in("tiering.lead.Leadership", "unreadable").isEmpty())
             .caught(2, Set.of("Progress")),
         Mutant.of(
                 PREFIX + "a trim, a switch deletes the records that a failover has kept",

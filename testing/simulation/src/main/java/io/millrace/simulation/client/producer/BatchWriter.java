@@ -1,14 +1,14 @@
 package io.millrace.simulation.client.producer;
 
 import io.millrace.simulation.audit.EveryRequestAnswered;
-import java.util.EnumSet;
-import java.util.Set;
 import io.millrace.simulation.audit.FencedWritesNothing;
 import io.millrace.simulation.client.ClusterClient;
 import io.millrace.simulation.client.Requests;
 import java.util.ArrayDeque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -61,7 +61,13 @@ public final class BatchWriter {
       TopicPartition partition, int sequence, Receipt receipt, SimpleRecord[] records) {}
 
   /// Any transaction may time out, or be fenced by the next process.
-  private static final Set<Errors> ABORTING = EnumSet.of(Errors.PRODUCER_FENCED, Errors.INVALID_PRODUCER_EPOCH, Errors.INVALID_PRODUCER_ID_MAPPING, Errors.INVALID_TXN_STATE, Errors.TRANSACTION_ABORTABLE);
+  private static final Set<Errors> ABORTING =
+      EnumSet.of(
+          Errors.PRODUCER_FENCED,
+          Errors.INVALID_PRODUCER_EPOCH,
+          Errors.INVALID_PRODUCER_ID_MAPPING,
+          Errors.INVALID_TXN_STATE,
+          Errors.TRANSACTION_ABORTABLE);
 
   private final ClusterClient cluster;
 
@@ -196,7 +202,8 @@ public final class BatchWriter {
       default -> {
         if (error.exception() instanceof RetriableException) {
           refresh(then);
-        } else if ((identity.transactionalId() != null && ABORTING.contains(error)) || cluster.expected().allowsRefusal(error)) {
+        } else if ((identity.transactionalId() != null && ABORTING.contains(error))
+            || cluster.expected().allowsRefusal(error)) {
           then.accept(false);
         } else {
           throw EveryRequestAnswered.refused(cluster.name(), last);

@@ -1,10 +1,12 @@
-package io.millrace.simulation.fault;
+package io.millrace.simulation;
 
+import io.millrace.directories.LogDirectories;
 import io.millrace.log.format.LogFiles;
 import io.millrace.server.NodeAssembly;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.cluster.SimulatedCluster;
 import io.millrace.simulation.cluster.SimulatedNode;
+import io.millrace.simulation.fault.Copies;
 import io.millrace.simulation.model.ClientHistory;
 import io.millrace.simulation.model.CopyLedger.Copy;
 import io.millrace.simulation.model.CopyLedger.Place;
@@ -47,12 +49,13 @@ import org.jspecify.annotations.Nullable;
 /// - the trash of a broker that has left.
 ///
 /// Whatever else the node removes is its own doing, even during a fault.
-public final class CopyTracker implements DiskObserver {
+final class CopyTracker implements DiskObserver {
   /// A log's folder, which has a suffix if it is not a replica's, or a file in it.
   private static final Pattern FOLDER =
       Pattern.compile("/[^/.]+/([^/]+)-(\\d+)(\\.[\\w-]+-(?:stray|future))?(/.*)?");
 
   private static final Pattern OBJECT = Pattern.compile("(?:.*/)?segments/([^/]+)/.*\\.log");
+  private static final Path ROOT = Path.of("/");
   private static final String NOTE = "trash-note";
   private static final int FRAME_BYTES = 16;
   private static final int BLOCK_BYTES = (64 << 10) + 2 * FRAME_BYTES;
@@ -81,14 +84,14 @@ public final class CopyTracker implements DiskObserver {
   /// The nodes whose files a fault is changing.
   private final List<SimulatedNode> damaged = new ArrayList<>();
 
-  public CopyTracker(String name, SimulatedCluster cluster, Model model) {
+  CopyTracker(String name, SimulatedCluster cluster, Model model) {
     this.name = name;
     this.cluster = cluster;
     this.model = model;
   }
 
   /// @param object null after a deletion
-  public void onObjectChange(String key, Bucket.@Nullable Stored object) {
+  void onObjectChange(String key, Bucket.@Nullable Stored object) {
     Matcher segment = OBJECT.matcher(key);
     if (segment.matches() && model.program.owns(segment.group(1))) {
       var now = new Segment(new Copy(name, -1, Place.STORE, key));
@@ -135,8 +138,10 @@ public final class CopyTracker implements DiskObserver {
     String folder = String.valueOf(paths.getFirst().getFileName());
     return paths.getLast().toString().endsWith("-delete")
         && (disk.faults().isNearlyFull() || disk.usableBytes(paths.getFirst()) == 0)
-        && (!(node.isReady() && node.assembly() instanceof NodeAssembly assembly)
-            || Trash.of(assembly.directories()).evictions().stream()
+        && (!(node.isReady()
+                && node.assembly() instanceof NodeAssembly assembly
+                && assembly.directories() instanceof LogDirectories directories)
+            || Trash.of(directories).evictions().stream()
                 .anyMatch(it -> folder.startsWith(it.partition() + ".")));
   }
 
@@ -158,12 +163,12 @@ public final class CopyTracker implements DiskObserver {
       damaged.remove(node);
       before.entrySet().removeAll(trashFiles(disk).entrySet());
       before.keySet().forEach(file -> onTrashLoss(node, file, false));
-      update(node, List.of(Incident.ROOT), true);
+      update(node, List.of(ROOT), true);
     };
   }
 
   /// Precedes the removal of the node from the cluster.
-  public void onLeaving(SimulatedNode node) {
+  void onLeaving(SimulatedNode node) {
     trashFiles(node.machine().disk()).keySet().forEach(file -> onTrashLoss(node, file, false));
     files(node).values().forEach(it -> model.copies.remove(it.copy, it.values, true));
   }
@@ -245,7 +250,7 @@ public final class CopyTracker implements DiskObserver {
   /// The hashes of the files in `-stray` folders, except for segments.
   private Map<Path, Integer> trashFiles(VirtualDisk disk) {
     Map<Path, Integer> hashes = new TreeMap<>();
-    disk.filesBelow(Incident.ROOT).stream()
+    disk.filesBelow(ROOT).stream()
         .filter(file -> isStray(file) && !isSegment(file))
         .forEach(file -> hashes.put(file, Arrays.hashCode(disk.peek(file))));
     return hashes;
