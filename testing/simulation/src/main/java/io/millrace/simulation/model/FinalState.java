@@ -142,9 +142,7 @@ final class FinalState {
       case Removal.Trim _ ->
           isBeforeStart(item, view)
               || (removal.isAt(item.write().cluster) && logEndedNanos(item, view) != Write.NEVER);
-      case Removal.Retention(long ms) ->
-          hasExpired(item, view, ms, untilNanos)
-              || (removal.isAt(view.name()) && hasLeftLog(item, view));
+      case Removal.Retention(long ms) -> hasExpired(item, view, ms, untilNanos);
       case Removal.Compaction() ->
           isReplaced(
               item,
@@ -165,16 +163,6 @@ final class FinalState {
                     && next.write().beganNanos >= write.acknowledgedNanos
                     && next.offset() > item.offset()
                     && next.offset() < offset);
-  }
-
-  /// A link may have lowered the log start offset since, to copy the partition again.
-  private boolean hasLeftLog(Write.Item item, ClusterView view) {
-    return model.copies.losses(item).containsKey(view.name())
-        || model
-            .copies
-            .of(item)
-            .anyMatch(
-                it -> it.cluster().equals(view.name()) && it.place() == CopyLedger.Place.TRASH);
   }
 
   private boolean isBeforeStart(Write.Item item, ClusterView view) {
