@@ -38,7 +38,7 @@ class RemovalArchitectureTest {
           StoredLog;      deleteNow;                      LogTruncation LogRecovery
           Compactable;    exchange;                       SegmentWriter SegmentRefill
           LogDirectories; delete;                         ReplicaLogs
-          FolderRemoval;  removeFolder|removeAtOnce;      LogDirectories FutureLogs TrashDuty
+          FolderRemoval;  removeFolders?|removeAtOnce;    LogDeletion FutureLogs TrashDuty
           SegmentStore;   delete|deletePartition;         Collector
           StoreMetadata;  deleteObjects;                  Collector
           """)
