@@ -123,9 +123,11 @@ public final class LogTrash implements RemovalListener {
       if (pending.reason == StartReason.TRIM || !isRoutine(pending, log.config())) {
         head.eraseAll();
         trash.host.eraseJournal(hosted.directory());
-        // A replica that catches up may skip later trims too, which are not final.
-        if (log.config().tier().enabled() && !trash.rules().missedErasure(id.topicId())) {
+        if (pending.reason == StartReason.TRIM && log.config().tier().enabled()) {
           trash.rules().onFinalTrim(id, log.logStartOffset());
+        } else {
+          // A replica that catches up may follow trims that were not final.
+          trash.rules().releaseSegments(id.topicId());
         }
       }
     } else if (pending.reason == StartReason.TRIM || policy == null) {

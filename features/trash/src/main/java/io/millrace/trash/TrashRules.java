@@ -54,6 +54,9 @@ public interface TrashRules {
   /// Raises [#erasedBelow] soon.
   default void onFinalTrim(TopicIdPartition partition, long offset) {}
 
+  /// Soon raises [#erasedBelow] as far as the trash of all brokers allows.
+  default void releaseSegments(Uuid topicId) {}
+
   /// Whether this broker keeps a topic that does not exist in its trash.
   default boolean keepsDeleted(Uuid topicId) {
     return false;

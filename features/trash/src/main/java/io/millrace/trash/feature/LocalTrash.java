@@ -261,6 +261,8 @@ final class LocalTrash {
     for (int index = 0; live != null && index < live.partitions().size(); index++) {
       if (hosted(new TopicIdPartition(live.id(), index, live.name()))
           instanceof Partition partition) {
+        // An entry must be listed if its removal is.
+        partition.guardedForTrash(log -> LogTrash.of(log).beforeStartStored());
         partition.guardedForTrash(log ->
             copies.add(
                 new LogCopy(

@@ -36,7 +36,7 @@ final class TopicHistory implements TrashRules {
   private final Map<Uuid, TopicState> topics = new TreeMap<>();
   final StateFile<TopicState> file;
   final MissedErasures missed;
-  final RemoteErasures remote = new RemoteErasures();
+  final RemoteErasures remote;
   private final MovedReplicas moved;
   private volatile MetadataImage image = MetadataImage.EMPTY;
 
@@ -47,6 +47,7 @@ final class TopicHistory implements TrashRules {
   TopicHistory(BrokerContext broker, long retentionMs) {
     this.broker = broker;
     this.retentionMs = retentionMs;
+    this.remote = new RemoteErasures(broker, this);
     this.moved = new MovedReplicaChecks(broker);
     this.missed = new MissedErasures(broker.nodeId(), this::latest);
     this.file = new StateFile<>(broker, ".millrace_trash_topics", this::states, TopicState::fields);
@@ -88,6 +89,12 @@ final class TopicHistory implements TrashRules {
             && !state.enabled()
             && isEnabled(next, topic)) {
           enabled.add(topic);
+        }
+        if (topics.get(id) instanceof TopicState state
+            && state.enabled()
+            && !isEnabled(next, topic)
+            && mayHost(new TopicIdPartition(id, 0, topic.name()))) {
+          releaseSegments(id);
         }
         update(topic, defaults);
       } else if (topics.get(id) instanceof TopicState state && !state.isDeleted()) {
@@ -304,12 +311,23 @@ final class TopicHistory implements TrashRules {
 
   @Override
   public long erasedBelow(TopicIdPartition partition) {
-    return RemoteErasures.erasedBelow(latest(), partition);
+    return remote.erasedBelow(partition);
   }
 
   @Override
   public void onFinalTrim(TopicIdPartition partition, long offset) {
     remote.onFinalTrim(partition, offset);
+  }
+
+  @Override
+  public void releaseSegments(Uuid topicId) {
+    if (mayBeTiered(topicId)) {
+      remote.requestSurvey(topicId);
+    }
+  }
+
+  boolean mayBeTiered(Uuid topicId) {
+    return state(topicId).stream().allMatch(it -> it.definition().isTiered());
   }
 
   @Override

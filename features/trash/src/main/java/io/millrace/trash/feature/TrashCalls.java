@@ -131,7 +131,8 @@ final class TrashCalls {
   /// Asks the brokers that took part in the survey. The metadata tells the others which saved
   /// offsets have gone, so that their copies do not return, and tells tiered storage too.
   CompletableFuture<Void> discard(Survey survey, IntFunction<LocalTrash.Discard> request) {
-    Set<String> items = new HashSet<>(request.apply(broker.nodeId()).items());
+    LocalTrash.Discard own = request.apply(broker.nodeId());
+    Set<String> items = new HashSet<>(own.items());
     List<String> saved = survey.saved().map(SavedOffsets::id).filter(items::contains).toList();
     CompletableFuture<Void> recorded =
         saved.isEmpty() || survey.unreached().isEmpty()
@@ -139,11 +140,13 @@ final class TrashCalls {
             : OffsetCopies.recordPurge(
                 rows, broker.quorum().image(), saved, broker.world().clock(), retentionMs);
     return recorded
-        .thenCompose(_ -> rows.write(RemoteErasures.of(survey, request, history, broker)))
+        .thenCompose(_ -> rows.write(history.remote.of(survey, request)))
         .thenCompose(_ ->
             all(
                 survey.reports().brokers().keySet().stream()
-                    .map(id -> call(id, DISCARD, request.apply(id), local::discard))));
+                    .map(id -> call(id, DISCARD, request.apply(id), local::discard))))
+        .thenRun(
+            () -> own.changes().forEach(id -> history.releaseSegments(LocalTrash.topicId(id))));
   }
 
   /// Never fails. The entries of an earlier release or an unavailable broker keep the former id.

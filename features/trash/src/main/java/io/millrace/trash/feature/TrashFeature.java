@@ -238,7 +238,7 @@ public final class TrashFeature implements Feature {
       history.file.flush();
       offsets.file.flush();
       offsets.copies.flush();
-      history.remote.flush(broker.quorum().image(), rows);
+      history.remote.flush(rows, calls);
       var _ =
           rows.write(history.missed.tick(trash, broker.partitions().directories().directories()));
       for (LogDirectory directory : broker.partitions().directories().directories()) {

@@ -74,6 +74,10 @@ final class CollectorMutants {
             "CollectorScenes.aLeaderWithoutTheEntryKeepsItsSegmentsUntilThePurge",
             in("tiering.lead.Garbage", "isReleased").returns(true)),
         of(
+            "frees the segments of another broker's entry after a survey",
+            "CollectorScenes.aLeaderWithoutTheEntryKeepsItsSegmentsUntilThePurge",
+            in("trash.feature.RemoteErasures", "ofUnneeded").takes("start", Long.MAX_VALUE)),
+        of(
             "ignores a purge",
             "CollectorScenes.aLeaderWithoutTheEntryKeepsItsSegmentsUntilThePurge",
             in(LIVE, "find").takes("erasedBelow", 0L)),

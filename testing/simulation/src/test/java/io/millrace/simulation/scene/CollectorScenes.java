@@ -31,6 +31,9 @@ public final class CollectorScenes {
   private static final Map<String, String> WITH_TRASH =
       Map.of("local.retention.bytes", "1", "trash.enable", "true");
 
+  private static final Map<String, String> EXPIRING =
+      Map.of("local.retention.bytes", "1", "trash.enable", "true", "retention.ms", "15000");
+
   private CollectorScenes() {}
 
   public static void aLateUploadGoesAfterTwoListings() {
@@ -117,6 +120,66 @@ public final class CollectorScenes {
     c.run(5);
 
     assertThat(c.objects()).doesNotContainAnyElementsOf(objects);
+  }
+
+  public static void aReplicaThatFollowsATrimLateDoesNotMakeItFinal() {
+    var c = withSegments(WITH_TRASH);
+    List<String> records = read(c.site, ORDERS);
+    SimulatedNode other = c.site.cluster.addBroker();
+    c.clusters.start();
+    c.place(ORDERS, 1, other.id());
+    c.run(3);
+    c.stop(other.id());
+    c.admin.deleteRecords(ORDERS, 20).maybeThrow();
+    c.admin.set("orders", "trash.enable", "false").maybeThrow();
+    c.run(2);
+    c.startStoppedNodes();
+    c.run(8);
+    c.place(ORDERS, other.id());
+    c.clusters.await("the move", () -> c.site.leader(ORDERS) == other);
+    c.run(5);
+    c.restore("orders", "copy");
+    c.expect(COPY, records);
+  }
+
+  public static void disablingTheTrashFreesExpiredSegments() {
+    var c = withSegments(EXPIRING);
+    awaitExpiry(c);
+    c.admin.set("orders", "trash.enable", "false").maybeThrow();
+    c.run(4);
+    assertThat(segments(c)).isEmpty();
+  }
+
+  public static void aPurgeFreesTheSegmentsThatExpiredAfterItsEntry() {
+    var c = withSegments(EXPIRING);
+    c.admin.deleteRecords(ORDERS, 3).maybeThrow();
+    awaitExpiry(c);
+    c.admin.set("orders", "trash.enable", "false").maybeThrow();
+    c.run(4);
+    assertThat(segments(c)).isNotEmpty();
+    c.purge("orders");
+    c.run(2);
+    assertThat(segments(c)).isEmpty();
+  }
+
+  public static void aTrimThatIsPurgedWhileItsTopicIsDeletedGoesAfterTheRestore() {
+    var c = withSegments(WITH_TRASH);
+    List<String> objects = segments(c);
+    c.admin.deleteRecords(ORDERS, 20).maybeThrow();
+    c.write(10);
+    c.run(3);
+    String trim = TrashCluster.list(c.site).entries().getFirst().id();
+    c.delete("orders");
+    c.purge(trim);
+    c.restore("orders", null);
+    c.run(4);
+    assertThat(segments(c)).isNotEmpty().doesNotContainAnyElementsOf(objects);
+  }
+
+  private static void awaitExpiry(TrashCluster c) {
+    c.run(20);
+    assertThat(read(c.site, ORDERS)).isEmpty();
+    assertThat(segments(c)).isNotEmpty();
   }
 
   public static void aRestoreUnderAnotherNameFreesTheOriginals() {
