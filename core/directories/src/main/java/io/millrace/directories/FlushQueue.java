@@ -196,7 +196,12 @@ final class FlushQueue {
     if (taken == null) {
       return synced[0];
     }
-    taken.run();
+    entry.flushing = true;
+    try {
+      taken.run();
+    } finally {
+      entry.flushing = false;
+    }
     owner.makeDurable(log -> log.flusher().completeFlush(taken));
     return true;
   }

@@ -5,6 +5,7 @@ import io.millrace.log.hosted.LogDirectory;
 import io.millrace.runtime.Volume;
 import io.millrace.runtime.World;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -181,14 +182,24 @@ final class FlushRound {
     }
   }
 
+  /// Logs that are being flushed come last. Otherwise the round would wait at each of them, and end
+  /// no earlier than the single flushes.
   private void each(Set<LogEntry> logs, DirectoryDuties.Step step, Runnable then) {
-    new LogRound<>(
-            owner.workers(directory),
-            world.clock(),
-            List.copyOf(logs),
-            entry -> onLog(step, entry),
-            then)
-        .run();
+    List<LogEntry> busy = new ArrayList<>();
+    visit(
+        List.copyOf(logs),
+        entry -> {
+          if (entry.flushing) {
+            busy.add(entry);
+          } else {
+            onLog(step, entry);
+          }
+        },
+        () -> visit(busy, entry -> onLog(step, entry), then));
+  }
+
+  private void visit(List<LogEntry> logs, Consumer<LogEntry> step, Runnable then) {
+    new LogRound<>(owner.workers(directory), world.clock(), logs, step, then).run();
   }
 
   private void onLog(DirectoryDuties.Step step, LogEntry entry) {

@@ -28,6 +28,9 @@ final class LogEntry {
   /// A copy is taking the log's place: the journal takes nothing more of it.
   volatile boolean moving;
 
+  /// A flush of this log alone holds [#upkeep].
+  volatile boolean flushing;
+
   LogEntry(HostedLog hosted, DirectoryJournal journal) {
     this.journal = journal;
     this.hosted = hosted;
