@@ -89,16 +89,7 @@ record FailoverRisks(
               Risk.Kind.UNKNOWN,
               "The records, topics and groups that the source has added since they were last copied are unknown."));
     }
-    List<Risk.Range> recopying = new Gaps(image, link).recopying(logs);
-    if (!recopying.isEmpty()) {
-      risks.add(
-          risk(
-                  Risk.Kind.LOSES_RECORDS,
-                  recopying.size()
-                      + " partition(s) are being copied again, and lack older records too. If possible, wait for the copy.")
-              .withRanges(recopying)
-              .requiringConsent());
-    }
+    risks.addAll(ofRecopies(image, link, logs));
     for (String topic : SourceFacts.of(image, link).missingTopics()) {
       risks.add(
           Risk.of(
@@ -117,6 +108,23 @@ record FailoverRisks(
               Risk.Kind.WEAKENS_GUARANTEE,
               "Some partitions are unavailable, or end below the closed cut. If that would split transactions, the failover waits unless you accept this risk."));
     }
+  }
+
+  /// The risk of ending a link while it copies partitions again.
+  static List<Risk> ofRecopies(
+      MetadataImage image, Link link, Map<TopicPartition, LinkedPartitionStatus> logs) {
+    List<Risk.Range> recopying = new Gaps(image, link).recopying(logs);
+    if (recopying.isEmpty()) {
+      return List.of();
+    }
+    return List.of(
+        Risk.of(
+                Risk.Kind.LOSES_RECORDS,
+                "link " + link.name(),
+                recopying.size()
+                    + " partition(s) are being copied again, and lack older records too. If possible, wait for the copy.")
+            .withRanges(recopying)
+            .requiringConsent());
   }
 
   private boolean reachesCut() {

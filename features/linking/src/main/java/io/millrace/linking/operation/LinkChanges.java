@@ -26,6 +26,10 @@ import io.millrace.network.request.ErrorResponses;
 import io.millrace.spi.management.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
+import io.millrace.admin.link.LinkOperations.LinkName;
+import io.millrace.linking.host.BrokerCalls;
+import io.millrace.linking.state.BrokerOperations;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
@@ -178,7 +182,25 @@ public record LinkChanges(LinkHost host, OperationContext context, List<String> 
                       "The group offsets that the ledger holds for a switch are lost. To keep them, promote or fail over before deleting the link.")
                   .requiringConsent()));
     }
-    return completedFuture(draft.deletion());
+    return recopies(link)
+        .thenApply(risks -> {
+          draft.add(Review.of(risks));
+          return draft.deletion();
+        });
+  }
+
+  /// Only the ledger knows of them, so a failover after the deletion could not warn.
+  private CompletableFuture<List<Risk>> recopies(Link link) {
+    if (link.state().acceptsWrites()
+        || FailoverRisks.ofRecopies(host.image(), link, Map.of()).isEmpty()) {
+      return completedFuture(List.of());
+    }
+    return host.within(
+            PROBE_TIMEOUT_MS,
+            () -> host.brokers().collect(BrokerOperations.STATUS, new LinkName(link.name())))
+        .thenApply(report ->
+            FailoverRisks.ofRecopies(
+                host.image(), link, report.map(BrokerCalls::partitions).orElse(Map.of())));
   }
 
   public CompletableFuture<LinkPlan> promote(Link link, @Nullable Long timeoutMs) {

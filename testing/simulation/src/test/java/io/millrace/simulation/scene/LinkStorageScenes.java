@@ -111,7 +111,7 @@ public final class LinkStorageScenes {
     assertThat(pair.west.records(ORDERS)).map(Record::offset).contains(0L).doesNotContain(1L);
   }
 
-  public static void aFailoverDuringANewCopyNeedsConsent() {
+  public static void aFailoverOrDeletionDuringANewCopyNeedsConsent() {
     var pair = new LinkPair(1).mirroring(COMPACTED);
     pair.west.apply(LinkOperations.PAUSE, LINK);
     pair.runSeconds(1);
@@ -124,9 +124,12 @@ public final class LinkStorageScenes {
     pair.restartLeader(pair.west);
 
     assertThatThrownBy(pair::failOver).hasMessageContaining("--accept loses-records");
+    assertThatThrownBy(() -> pair.west.apply(LinkOperations.DELETE, LINK))
+        .hasMessageContaining("--accept loses-records");
 
     pair.heal();
     pair.await(() -> pair.west.values(ORDERS).contains("filler"));
+    assertThat(pair.west.read(LinkOperations.DELETE, LINK).review().requiredConsent()).isEmpty();
     assertThat(pair.west.read(LinkOperations.FAILOVER, LINK).review().requiredConsent()).isEmpty();
   }
 
