@@ -32,6 +32,7 @@ import io.millrace.simulation.cluster.WallClocks;
 import io.millrace.simulation.fault.FaultInjector;
 import io.millrace.simulation.fault.OnlyReplicas;
 import io.millrace.simulation.generator.Presets;
+import io.millrace.simulation.model.Excuse;
 import io.millrace.simulation.model.Explanations;
 import io.millrace.simulation.model.FaultHistory;
 import io.millrace.simulation.model.Model;
@@ -84,6 +85,10 @@ final class ClusterRun {
   private final Scenario scenario;
   private final Timeline timeline;
   private final Function<TopicPartition, Explanations> explanations;
+
+  /// For the excuses that concern no topic.
+  private final Explanations excuses;
+
   private final List<String> sharedTopics;
 
   final SimulatedCluster cluster;
@@ -126,6 +131,7 @@ final class ClusterRun {
         id ->
             new Explanations(
                 models.get(topology.origins().indexOf(topology.originOf(id.topic()))), name);
+    this.excuses = new Explanations(models.getFirst(), name);
     this.sharedTopics =
         models.stream()
             .flatMap(it -> it.program.topicNames().stream())
@@ -185,7 +191,9 @@ final class ClusterRun {
     // repaired.
     Scenario bounds = shared ? scenario.withWorkloads(Set.of(Workload.DELETE_RECORDS)) : scenario;
     this.injector = new FaultInjector(world, cluster, quorum, audited, bounds, timeline);
-    this.synced = new SyncedSurvives(injector::hasFlippedBit);
+    this.synced =
+        new SyncedSurvives((node, file) ->
+            excuses.grant(Excuse.CORRUPT_BATCH, file, injector.hasFlippedBit(node, file)));
     this.redundancy = new OneFailureIsSurvivable(injector::couldKeepUp, !scenario.spansRegions());
     var model = new Model(Presets.of(world.seed(), scenario), world::nanos);
     model.faults.addReplicaRestores(Topology.ORIGIN, cluster.faultLog());
@@ -218,7 +226,9 @@ final class ClusterRun {
     return new TieredWork.Circumstances(
         this::isQuick,
         this::mayBeCorrupt,
-        (id, offset) -> explanations.apply(id).mayBeTrimmed(id, offset));
+        (id, offset) -> explanations.apply(id).mayBeTrimmed(id, offset),
+        id -> excuses.grant(Excuse.UNKNOWN_HISTORY, id, true),
+        (id, restored) -> excuses.grant(Excuse.UNLISTED_OBJECTS, id, restored));
   }
 
   private boolean mayLackRecords(TopicPartition id, int leaders) {
@@ -251,11 +261,16 @@ final class ClusterRun {
 
   /// Whether readers may be sent corrupt batches, and have to notice.
   private boolean mayBeCorrupt() {
-    return !repaired && injector.hasCorruptedBatches();
+    return excuses.grant(
+        Excuse.CORRUPT_BATCH, "reads", !repaired && injector.hasCorruptedBatches());
   }
 
   private boolean mayFail(SimulatedNode node) {
-    return injector.mayFail(node);
+    return excuses.grant(Excuse.NODE_FAILURE, node.name(), injector.mayFail(node));
+  }
+
+  private boolean excuseIsolation(String subject, boolean applies) {
+    return excuses.grant(Excuse.ISOLATED_NODE, subject, applies);
   }
 
   private boolean isAffectedByFault(long nanos) {
@@ -279,12 +294,12 @@ final class ClusterRun {
 
     @Override
     public boolean mayBeIsolated(String host, long sinceNanos) {
-      return stalls.hasStalledSince(host, sinceNanos);
+      return excuseIsolation(host, stalls.hasStalledSince(host, sinceNanos));
     }
 
     @Override
     public boolean mayLackLease(long nanos) {
-      return isAffectedByFault(nanos);
+      return excuseIsolation("lease", isAffectedByFault(nanos));
     }
 
     @Override
@@ -440,7 +455,9 @@ final class ClusterRun {
     cluster.writeCaching().look(cluster.nodes(), injector::hasRecovered, world.nanos());
     StartingBrokersRefuse.look(cluster.nodes());
     leaders.look(cluster.nodes());
-    handlers.look(cluster.nodes(), injector::hasBadDisk);
+    handlers.look(
+        cluster.nodes(),
+        node -> excuses.grant(Excuse.NODE_FAILURE, node.name(), injector.hasBadDisk(node)));
     if (chaos) {
       content.look(cluster.nodes().stream().anyMatch(SimulatedNode::isUp), cluster.isLed());
       if (FaultKind.areMostlySlow(scenario.possibleFaults())) {

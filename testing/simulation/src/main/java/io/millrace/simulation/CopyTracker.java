@@ -17,7 +17,6 @@ import io.millrace.simulation.scenario.Topology;
 import io.millrace.trash.Trash;
 import io.millrace.virtual.DiskObserver;
 import io.millrace.virtual.VirtualDisk;
-import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,7 +34,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the model's ledger of copies for one cluster. It reads each segment file and object of the
@@ -57,8 +55,6 @@ final class CopyTracker implements DiskObserver {
   private static final Pattern OBJECT = Pattern.compile("(?:.*/)?segments/([^/]+)/.*\\.log");
   private static final Path ROOT = Path.of("/");
   private static final String NOTE = "trash-note";
-  private static final int FRAME_BYTES = 16;
-  private static final int BLOCK_BYTES = (64 << 10) + 2 * FRAME_BYTES;
 
   /// The part of a file or object that has been read: its batches up to the first invalid one.
   private static final class Segment {
@@ -96,22 +92,12 @@ final class CopyTracker implements DiskObserver {
     if (segment.matches() && model.program.owns(segment.group(1))) {
       var now = new Segment(new Copy(name, -1, Place.STORE, key));
       if (object != null && object.whole()) {
-        read(now, content(Utils.toArray(object.content())));
+        read(now, object.payload());
       }
       if (objects.put(key, now) instanceof Segment before) {
         remove(before, now, false);
       }
     }
-  }
-
-  /// Each block of an object has a header and a trailer around its content.
-  private static byte[] content(byte[] object) {
-    var content = new ByteArrayOutputStream();
-    for (int start = 0; start < object.length; start += BLOCK_BYTES) {
-      int length = Math.min(BLOCK_BYTES, object.length - start);
-      content.write(object, start + FRAME_BYTES, length - 2 * FRAME_BYTES);
-    }
-    return content.toByteArray();
   }
 
   @Override

@@ -176,6 +176,7 @@ final class ProgramRun {
     shared.forEach(SharedWork::audit);
     each(ClusterRun::audit);
     tiers.forEach(TieredWork::audit);
+    tiers.forEach(TieredWork::expireTrash);
     if (clusters.size() == 1) {
       // Links never become idle.
       first().rest();

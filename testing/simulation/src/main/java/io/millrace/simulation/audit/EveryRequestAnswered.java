@@ -265,10 +265,13 @@ public final class EveryRequestAnswered {
       if (first == null || mayBeClosed || dueBeforeClose == 0) {
         return false;
       }
+      if (!isUndisturbed(first, calledNanos)) {
+        return false;
+      }
       if (isChangeInProgress(first) || !reach.mayBeIsolated(host, first.sentNanos - SLACK_NANOS)) {
         judge(first, calledNanos, "has closed the connection instead of answering");
       }
-      return isUndisturbed(first, calledNanos);
+      return true;
     }
 
     /// The retry of such a request can fail because the first attempt has succeeded. An isolated

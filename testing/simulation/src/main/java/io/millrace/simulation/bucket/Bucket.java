@@ -2,6 +2,7 @@ package io.millrace.simulation.bucket;
 
 import io.millrace.runtime.ObjectStore;
 import io.millrace.virtual.VirtualNode;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// The objects of a cluster. They outlive every node.
@@ -17,7 +19,21 @@ public final class Bucket {
   /// @param whole false for half an upload
   /// @param writer the process that has sent it
   public record Stored(
-      ByteBuffer content, boolean whole, VirtualNode writer, long sentNanos, long arrivedNanos) {}
+      ByteBuffer content, boolean whole, VirtualNode writer, long sentNanos, long arrivedNanos) {
+    private static final int FRAME_BYTES = 16;
+    private static final int BLOCK_BYTES = (64 << 10) + 2 * FRAME_BYTES;
+
+    /// Of a whole object, without the header and the trailer of each block.
+    public byte[] payload() {
+      byte[] object = Utils.toArray(content);
+      var payload = new ByteArrayOutputStream();
+      for (int start = 0; start < object.length; start += BLOCK_BYTES) {
+        int length = Math.min(BLOCK_BYTES, object.length - start);
+        payload.write(object, start + FRAME_BYTES, length - 2 * FRAME_BYTES);
+      }
+      return payload.toByteArray();
+    }
+  }
 
   private record Gone(String key, Stored object, long nanos) {}
 

@@ -44,7 +44,11 @@ final class ClustersConverge {
           if (end.operator.switches().isEmpty()
               || end.program.links().size() == 1
               || end.program.topology() == Topology.MESH) {
-            require(!view.warnsOfLinks() || awaitsRevocation(end, link), view, link);
+            require(
+                !view.warnsOfLinks()
+                    || end.grant(Excuse.LINK_WARNING, view.name(), awaitsRevocation(end, link)),
+                view,
+                link);
             view.reports()
                 .values()
                 .forEach(report ->
@@ -66,7 +70,10 @@ final class ClustersConverge {
   /// Other rules judge links, which an operator may have broken, and missing records.
   private static boolean isExpected(FinalState end, ClusterView view, HealthReport.Entry problem) {
     String kind = problem.kind();
-    return (kind.equals("link_broken") && mayHaveBrokenLink(end, view))
+    return end.grant(
+            Excuse.LINK_WARNING,
+            view.name(),
+            kind.equals("link_broken") && mayHaveBrokenLink(end, view))
         || (kind.equals(ClusterView.REMOTE_UNREADABLE)
             && problem.partitions().stream()
                 .allMatch(it -> end.operator.mayLackRemoteSegments(view.name(), it)))

@@ -56,11 +56,32 @@ public enum Excuse implements Outcome {
   UNCOORDINATED_GROWTH,
   /// The RPO omits the records of a source leader whose election a cut may hide.
   HIDDEN_ELECTION,
-  /// The single writer and the recovery of links are not checked after a departure from the
-  /// runbooks.
+  /// The single writer, the recovery of links and the exactness of their reports are not checked
+  /// after a departure from the runbooks.
   OUTSIDE_RUNBOOK,
-  /// A topic need not accept writes in the end, because a step has replaced or blocked it.
-  UNUSABLE_TOPIC;
+  /// A step has replaced or blocked a topic or its side topic. The topic need not accept writes in
+  /// the end, and a report need not match its side topic.
+  UNUSABLE_TOPIC,
+  /// A side topic has a mirrored record, or a report is uncertain, because a trim or compaction has
+  /// removed the records that healing would compare.
+  UNCOMPARED_TAIL,
+  /// The RPO covers a record that a restore or a healing may have removed from the source.
+  TRUNCATED_SOURCE,
+  /// A link reports a problem that a command or a restore explains. Its partitions may then differ
+  /// from their source in unstable or undone records.
+  LINK_WARNING,
+  /// A tiered partition is not compared with its committed batches, because a rewind or a restore
+  /// has changed them. After tiering was disabled, its deletions are not.
+  UNKNOWN_HISTORY,
+  /// The objects of a partition stay, because a restore has undone its creation or its tiering.
+  UNLISTED_OBJECTS,
+  /// A node stops, or fails a request, while a fault affects its disk or its files.
+  NODE_FAILURE,
+  /// A batch has a wrong checksum, or a segment cannot be parsed, after a flipped bit.
+  CORRUPT_BATCH,
+  /// A node closes a connection while its metadata is stale, or delays an `acks=1` write while a
+  /// fault may have ended its lease.
+  ISOLATED_NODE;
 
   public boolean countsRecords() {
     return compareTo(UNLISTED_REMOTE) <= 0;

@@ -177,7 +177,8 @@ public record Explanations(Model model, String cluster) {
                     it -> !it.isAt(cluster) || it.respondedNanos - it.sentNanos > Step.SECOND));
   }
 
-  private boolean grant(Excuse excuse, Object subject, boolean applies) {
+  /// Counts the subject, if the excuse applies.
+  public boolean grant(Excuse excuse, Object subject, boolean applies) {
     return model.excuses.grant(excuse, cluster + " " + subject, applies);
   }
 

@@ -50,6 +50,10 @@ final class FinalState {
     return view.log(partition).offsets().keySet().stream().map(clients::item);
   }
 
+  boolean grant(Excuse excuse, Object subject, boolean applies) {
+    return model.excuses.grant(excuse, subject, applies);
+  }
+
   Program.SharedTopic topic(String name) {
     return program.topics().get(program.topicNames().indexOf(name));
   }

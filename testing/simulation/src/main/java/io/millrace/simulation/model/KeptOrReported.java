@@ -174,7 +174,11 @@ final class KeptOrReported {
 
   private void checkSaved(Write.Item item, ClusterView home) {
     // Healing also saves the records that it cannot compare, because the source has removed them.
-    if (!end.isMissing(item, home) || end.mayHaveReturnedToFormerRole()) {
+    if (!end.isMissing(item, home)) {
+      end.grant(Excuse.UNCOMPARED_TAIL, item.partition(), !end.mayBeSaved(item));
+      return;
+    }
+    if (end.mayHaveReturnedToFormerRole()) {
       return;
     }
     require(
@@ -235,8 +239,8 @@ final class KeptOrReported {
   }
 
   private boolean isSideTopicChanged(Write.Item item) {
-    return end.operator.any(
-        it -> it.has("topic", item.write().topic() + LinkReport.SIDE_TOPIC_SUFFIX));
+    String side = item.write().topic() + LinkReport.SIDE_TOPIC_SUFFIX;
+    return end.grant(Excuse.UNUSABLE_TOPIC, side, end.operator.any(it -> it.has("topic", side)));
   }
 
   /// A retry can store a saved record again, and healing saves the records that it cannot compare.
@@ -246,12 +250,14 @@ final class KeptOrReported {
     return !end.operator.followedRunbook()
         || (isSideTopicChanged(item) && !end.operator.isPrimary(home.name()) && home.warnsOfLinks())
         || end.operator.replaced(write.topic())
-        || end.mayBeCompacted(write.topic())
-        || home.log(item.partition()).startOffset() > 0
         || end.operator.any(it ->
             it.isFailover()
                 && write.beganNanos < it.healedNanos
-                && it.healedNanos < write.acknowledgedNanos);
+                && it.healedNanos < write.acknowledgedNanos)
+        || end.grant(
+            Excuse.UNCOMPARED_TAIL,
+            item.partition(),
+            end.mayBeCompacted(write.topic()) || home.log(item.partition()).startOffset() > 0);
   }
 
   private static void require(boolean condition, Write.Item item, String otherwise) {

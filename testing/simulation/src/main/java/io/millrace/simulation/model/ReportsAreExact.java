@@ -29,9 +29,9 @@ final class ReportsAreExact {
       }
       for (Record record : view.sideLog(partition).records()) {
         Write.Item item = end.clients.item(record);
-        if (!end.mayBeSaved(item)
-            && new RecordHeaders(record.headers()).lastHeader(LinkReport.UNVERIFIED_HEADER)
-                == null) {
+        boolean unverified =
+            new RecordHeaders(record.headers()).lastHeader(LinkReport.UNVERIFIED_HEADER) != null;
+        if (!end.mayBeSaved(item) && !(unverified && mayBeUncompared(end, partition))) {
           throw broken(item, "was mirrored, but " + view.name() + " has saved it as diverged");
         }
       }
@@ -84,9 +84,16 @@ final class ReportsAreExact {
         && report.tails().stream()
             .filter(LinkReport.SavedTail::uncertain)
             .map(tail -> new TopicPartition(tail.topic(), tail.partition()))
-            .anyMatch(partition ->
-                end.mayBeCompacted(partition.topic())
-                    || end.views().stream().anyMatch(it -> it.log(partition).startOffset() > 0));
+            .anyMatch(partition -> mayBeUncompared(end, partition));
+  }
+
+  /// Whether a cluster may have removed records that healing would compare.
+  private static boolean mayBeUncompared(FinalState end, TopicPartition partition) {
+    return end.grant(
+        Excuse.UNCOMPARED_TAIL,
+        partition,
+        end.mayBeCompacted(partition.topic())
+            || end.views().stream().anyMatch(it -> it.log(partition).startOffset() > 0));
   }
 
   private static InvariantBroken broken(Write.Item item, String message) {

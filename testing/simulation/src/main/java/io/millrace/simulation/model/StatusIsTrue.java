@@ -50,14 +50,14 @@ final class StatusIsTrue {
       Write write = item.write();
       if (write.cluster.equals(link.link().remote())
           && item.offset() >= ends.getOrDefault(item.partition(), Long.MAX_VALUE)
-          && model.operator.failoversAffecting(write).isEmpty()
-          && !mayBeTruncatedAtSource(write)) {
-        if (write.completedNanos < safeNanos) {
+          && model.operator.failoversAffecting(write).isEmpty()) {
+        if (write.completedNanos < safeNanos && !mayBeTruncatedAtSource(item)) {
           throw broken(cluster + " lacks " + item + ", but reports " + link);
         }
         if (link.state() == LinkState.PAUSED
             && Objects.equals(link.lag(), 0L)
-            && write.completedNanos < askedNanos - GRACE_NANOS) {
+            && write.completedNanos < askedNanos - GRACE_NANOS
+            && !mayBeTruncatedAtSource(item)) {
           throw broken(cluster + " reports no lag, but lacks " + item);
         }
       }
@@ -75,18 +75,22 @@ final class StatusIsTrue {
   /// A restore shortens the source's log, or leaves it to be compared again. A former primary
   /// truncates the records that its successor has deleted, because it cannot compare them. Its
   /// other mirrors then match its shorter log.
-  private boolean mayBeTruncatedAtSource(Write write) {
+  private boolean mayBeTruncatedAtSource(Write.Item item) {
+    Write write = item.write();
     OperatorHistory operator = model.operator;
     boolean switched = !operator.switches().isEmpty();
-    return (switched ? model.faults.restores() : model.faults.restores(write.cluster))
+    boolean restored =
+        (switched ? model.faults.restores() : model.faults.restores(write.cluster))
             .anyMatch(it ->
                 write.acknowledgedNanos > it.backupNanos()
-                    && (switched || write.beganNanos < it.restoreNanos()))
-        || (!operator.isPrimary(write.cluster)
+                    && (switched || write.beganNanos < it.restoreNanos()));
+    boolean healed =
+        !operator.isPrimary(write.cluster)
             && (!operator.followedRunbook()
                 || operator.all("delete-records").anyMatch(it -> it.has("topic", write.topic()))
                 || Stream.of("retention.ms", "retention.bytes")
-                    .anyMatch(key -> operator.values(write.topic(), key).findAny().isPresent())));
+                    .anyMatch(key -> operator.values(write.topic(), key).findAny().isPresent()));
+    return model.excuses.grant(Excuse.TRUNCATED_SOURCE, item.partition(), restored || healed);
   }
 
   /// At the last contact. The RPO also covers records above the mirror's high watermark.
@@ -188,7 +192,10 @@ final class StatusIsTrue {
       if (record.offset() >= copy.startOffset()
           && !actual.contains(content(record))
           && !(compacted && end.isExpiredTombstone(item, other))
-          && !(warned && mayDifferWithWarning(end, item, one, other))) {
+          && !end.grant(
+              Excuse.LINK_WARNING,
+              partition,
+              warned && mayDifferWithWarning(end, item, one, other))) {
         throw broken(
                 "no warning, although %s lacks offset %s of %s in %s"
                     .formatted(other.name(), record.offset(), partition, one.name()))

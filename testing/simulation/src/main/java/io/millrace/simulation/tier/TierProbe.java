@@ -227,6 +227,15 @@ final class TierProbe {
     return isChecked(history) && history.isComplete();
   }
 
+  /// Whether a rewind, a restore or disabled tiering has ended some checks of a tiered partition.
+  boolean hasExceptions(History history) {
+    return history.settings().wasTiered()
+        && (rolledBack
+            || history.isRewound()
+            || !history.isComplete()
+            || history.settings().wasTieringDisabled());
+  }
+
   /// Of all shared partitions, including the deleted ones.
   Stream<History> histories() {
     return histories.values().stream().filter(it -> !isCatalog(it.id()));
@@ -242,7 +251,7 @@ final class TierProbe {
       if (node.assembly() instanceof NodeAssembly assembly) {
         replicas(node, assembly.hosted())
             .forEach((replica, seen) -> {
-              if (leads(node, replica)) {
+              if (rolledBack ? replica.isLeader() : leads(node, replica)) {
                 leaders.put(seen.history, replica);
               }
             });
@@ -251,7 +260,8 @@ final class TierProbe {
     return leaders;
   }
 
-  /// Whether the metadata or the catalog has returned to an earlier state. That ends all checks.
+  /// Whether the metadata or the catalog has returned to an earlier state. That ends the checks
+  /// that need a history.
   boolean isRolledBack() {
     return rolledBack;
   }

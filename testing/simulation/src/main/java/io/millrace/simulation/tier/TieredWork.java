@@ -18,6 +18,7 @@ import io.millrace.simulation.audit.tier.EveryOffsetReadable;
 import io.millrace.simulation.audit.tier.History;
 import io.millrace.simulation.audit.tier.ObjectsMatchCatalog;
 import io.millrace.simulation.audit.tier.StoreHoldsPastState;
+import io.millrace.simulation.audit.tier.StoreIsEmptied;
 import io.millrace.simulation.bucket.Bucket;
 import io.millrace.simulation.bucket.StoreFault;
 import io.millrace.simulation.bucket.StoreWeather;
@@ -38,8 +39,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -64,6 +67,7 @@ public final class TieredWork {
 
   final TierProbe probe;
   private final Program program;
+  private final LinkedClusters clusters;
   private final VirtualWorld world;
   private final Progress progress;
   private final Site site;
@@ -79,10 +83,14 @@ public final class TieredWork {
   ///
   /// @param mayBeCorrupt whether a consumer may get a batch with a wrong checksum
   /// @param mayBeTrimmed whether a command has asked to delete that offset
+  /// @param onUnknownHistory counts a partition for which some checks have ended
+  /// @param mayBeUnlisted counts a partition whose objects stay, if the cluster was restored
   public record Circumstances(
       AnsweredSoon.Reach quick,
       BooleanSupplier mayBeCorrupt,
-      BiPredicate<TopicPartition, Long> mayBeTrimmed) {}
+      BiPredicate<TopicPartition, Long> mayBeTrimmed,
+      Consumer<TopicIdPartition> onUnknownHistory,
+      BiPredicate<TopicIdPartition, Boolean> mayBeUnlisted) {}
 
   /// @param all those of the run's clusters
   public TieredWork(
@@ -94,6 +102,7 @@ public final class TieredWork {
       Circumstances run,
       List<TieredWork> all) {
     this.program = program;
+    this.clusters = clusters;
     this.world = clusters.world;
     this.progress = new Progress(world, clusters.timeline);
     this.site = site;
@@ -151,6 +160,27 @@ public final class TieredWork {
       readBack();
     }
     drills.stop();
+    probe.histories().filter(probe::hasExceptions).map(History::id).forEach(run.onUnknownHistory);
+  }
+
+  /// Follows the audit of all clusters. A shorter `trash.retention.ms` replaces the day for which
+  /// the objects without an entry wait.
+  public void expireTrash() {
+    try {
+      checkEmptied();
+    } catch (InvariantBroken _) {
+      new ClusterRestart(clusters, site).with("trash.retention.ms", "1000", probe.latestMs());
+      eventually(this::checkEmptied);
+    }
+  }
+
+  private void checkEmptied() {
+    new StoreIsEmptied(
+            Requests.present(site.cluster.image()),
+            probe.leaders(),
+            bucket,
+            id -> run.mayBeUnlisted.test(id, probe.isRolledBack()))
+        .check();
   }
 
   private void emptyTrash() {
@@ -185,7 +215,7 @@ public final class TieredWork {
         });
   }
 
-  /// A purge reaches only segments that have an entry. The others wait for `trash.retention.ms`.
+  /// A purge reaches only segments that have an entry. The others wait for [#expireTrash].
   private boolean mayKeepRetired(History history) {
     return !erased.contains(history)
         && (history.settings().hadShortRetention()
@@ -261,10 +291,8 @@ public final class TieredWork {
 
   /// Adds to the figures of the run.
   public void addFigures(Map<String, Long> figures) {
-    List<History> tiered = probe.histories().filter(it -> it.settings().wasTiered()).toList();
-    long rewound = tiered.stream().filter(it -> it.isRewound() || probe.isRolledBack()).count();
-    figures.merge("tiered partitions", (long) tiered.size(), Long::sum);
-    figures.merge("rewound tiered partitions", rewound, Long::sum);
+    long tiered = probe.histories().filter(it -> it.settings().wasTiered()).count();
+    figures.merge("tiered partitions", tiered, Long::sum);
     figures.merge("remote segments", probe.copies(), Long::sum);
     figures.merge("partition restores", drills.restores(), Long::sum);
     figures.put("store faults", weather.spoiled());

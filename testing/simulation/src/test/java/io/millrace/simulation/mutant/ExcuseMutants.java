@@ -35,6 +35,8 @@ final class ExcuseMutants {
 
   private static final String COMPACTED =
       "cleanup.policy=compact,delete min.cleanable.dirty.ratio=0 segment.ms=500";
+  private static final String TIERED =
+      "remote.storage.enable=true local.retention.bytes=1 segment.ms=500";
   private static final String FAILOVER =
       """
       client idempotent events
@@ -50,37 +52,44 @@ final class ExcuseMutants {
 
   private ExcuseMutants() {}
 
-  /// The name of the bug that shows the limit of an excuse.
+  /// How the name of the bug ends that shows the limit of an excuse. Some are in other tables.
   static String beside(Excuse excuse) {
-    return PREFIX
-        + switch (excuse) {
-          case REPLACED -> "later retention, compaction drops the latest value";
-          case EXPIRED -> "later retention, segments are deleted early";
-          case TRIMMED -> "a preset's trim, it passes its offset";
-          case PURGED -> "a later purge, a deleted topic bypasses the trash";
-          case EVICTED -> "a full disk, an eviction is not reported";
-          case DESTROYED -> "a lost disk, a restart forgets the trash on the others";
-          case MARKER_LOST -> "a deletion during a transaction, earlier ones are aborted";
-          case UNDONE -> "a restore, compaction drops the latest value";
-          case KEY_MISSING -> "missing keys, the trash lacks their undone values";
-          case UNREADABLE -> "a discarded topic, health hides its missing segments";
-          case UNLISTED_REMOTE -> "restored metadata, a deleted tiered topic bypasses the trash";
-          case FAILED_RESTORE -> "an eviction on one broker, a restore assigns no replicas";
-          case UNCLEAN_LEADER -> "an unclean election, a trim passes its offset";
-          case MIRROR_TRUNCATION -> "expiring tombstones, a short cut empties a mirror";
-          case REUSED_OFFSET -> "a restored mirror, a group skips records";
-          case LOST_PRODUCER -> "a trim of other offsets, a valid sequence is rejected";
-          case REFUSAL -> "a link, a mirror rejects writes as invalid";
-          case TRANSACTION_STATE -> "another topic's deletion, a pending offset counts as stable";
-          case CHANGED_GROUP -> "a reset to a lower offset, a group skips records";
-          case REMOVED_UNREAD -> "a trim of earlier records, a group skips records";
-          case LATE_COMMIT -> "commits in flight, group offsets stay above a truncation";
-          case UNCOORDINATED_GROWTH ->
-              "a fault before a prompt growth, a group gets no initial offsets";
-          case HIDDEN_ELECTION -> "an election during a cut, the RPO stays at zero";
-          case OUTSIDE_RUNBOOK -> "a later restore, a primary ignores its lease";
-          case UNUSABLE_TOPIC -> "another topic's deletion, a primary rejects all writes";
-        };
+    return switch (excuse) {
+      case REPLACED -> "later retention, compaction drops the latest value";
+      case EXPIRED -> "later retention, segments are deleted early";
+      case TRIMMED -> "a preset's trim, it passes its offset";
+      case PURGED -> "a later purge, a deleted topic bypasses the trash";
+      case EVICTED -> "a full disk, an eviction is not reported";
+      case DESTROYED -> "a lost disk, a restart forgets the trash on the others";
+      case MARKER_LOST -> "a deletion during a transaction, earlier ones are aborted";
+      case UNDONE -> "a restore, compaction drops the latest value";
+      case KEY_MISSING -> "missing keys, the trash lacks their undone values";
+      case UNREADABLE -> "a discarded topic, health hides its missing segments";
+      case UNLISTED_REMOTE -> "restored metadata, a deleted tiered topic bypasses the trash";
+      case FAILED_RESTORE -> "an eviction on one broker, a restore assigns no replicas";
+      case UNCLEAN_LEADER -> "an unclean election, a trim passes its offset";
+      case MIRROR_TRUNCATION -> "expiring tombstones, a short cut empties a mirror";
+      case REUSED_OFFSET -> "a restored mirror, a group skips records";
+      case LOST_PRODUCER -> "a trim of other offsets, a valid sequence is rejected";
+      case REFUSAL -> "a link, a mirror rejects writes as invalid";
+      case TRANSACTION_STATE -> "another topic's deletion, a pending offset counts as stable";
+      case CHANGED_GROUP -> "a reset to a lower offset, a group skips records";
+      case REMOVED_UNREAD -> "a trim of earlier records, a group skips records";
+      case LATE_COMMIT -> "commits in flight, group offsets stay above a truncation";
+      case UNCOORDINATED_GROWTH ->
+          "a fault before a prompt growth, a group gets no initial offsets";
+      case HIDDEN_ELECTION -> "an election during a cut, the RPO stays at zero";
+      case OUTSIDE_RUNBOOK -> "a later restore, a primary ignores its lease";
+      case UNUSABLE_TOPIC -> "another topic's deletion, a primary rejects all writes";
+      case UNCOMPARED_TAIL -> "mirrored records are saved as diverged after a trim";
+      case TRUNCATED_SOURCE -> "a restored source, the RPO stays at zero";
+      case LINK_WARNING -> "a warning of another topic, a mirror keeps deleted keys";
+      case UNKNOWN_HISTORY -> "a restore, retired segments never expire";
+      case UNLISTED_OBJECTS -> "a restore, a deleted topic leaves its objects";
+      case NODE_FAILURE -> "one failing disk, a handler fails on the other brokers";
+      case CORRUPT_BATCH -> "a flush does not sync in a cluster with a bit flip";
+      case ISOLATED_NODE -> "a fenced broker disconnects an administrative change in flight";
+    };
   }
 
   static List<Mutant> all() {
@@ -622,7 +631,55 @@ final class ExcuseMutants {
             client idempotent events
             step 0 at 1 east delete-topics topic=payments
             """,
-            in("linking.partition.LinkLimits", "lacksLease").returns(true)));
+            in("linking.partition.LinkLimits", "lacksLease").returns(true)),
+        of(
+            "a restored source, the RPO stays at zero",
+            "StatusIsTrue",
+            "seconds=10 topology=pair faults=restore-cluster",
+            "",
+            """
+            client idempotent events
+            step 0 at 0 east restore-cluster node=1 other=2 for=0.1 detail=0
+            step 1 at 7 east wan-cut for=2.5
+            """,
+            ZERO_RPO),
+        of(
+            "a restore, retired segments never expire",
+            "StoreIsEmptied",
+            "seconds=7 faults=restore-cluster",
+            TIERED + " retention.bytes=1000",
+            """
+            client idempotent events
+            step 0 at 0 east restore-cluster node=1 other=2 for=0.1 detail=0
+            """,
+            TierMutants.NEVER_EXPIRES),
+        of(
+            "a restore, a deleted topic leaves its objects",
+            "StoreIsEmptied",
+            "seconds=8 faults=restore-cluster",
+            TIERED,
+            """
+            client idempotent events
+            step 0 at 0 east restore-cluster node=1 other=2 for=0.1 detail=0
+            step 1 at 7.5 east delete-topics topic=events
+            """,
+            in("tiering.lead.DeletedTopics", "track").isEmpty()),
+        of(
+            "one failing disk, a handler fails on the other brokers",
+            "NoHandlerFails",
+            "nodes=3 seconds=4 faults=disk-error",
+            "",
+            """
+            client idempotent events
+            client consumer events
+            step 0 at 0 east disk-error node=1 other=2 for=3 detail=0
+            """,
+            in("server.api.group.OffsetCommitHandler", "handle").doesNotCall("commitOffsets")),
+        Mutant.of(
+                PREFIX + "a new copy, a link is deleted without consent",
+                regression("link-is-deleted-during-a-new-copy"),
+                in("linking.operation.LinkChanges", "recopies").takes("isEmpty", true))
+            .caught(7304, Set.of("KeptOrReported")));
   }
 
   private static String regression(String name) {

@@ -102,7 +102,7 @@ class MutationTest {
   @ParameterizedTest
   @EnumSource
   void everyExcuseHasABugBesideIt(Excuse excuse) {
-    assertThat(ALL).extracting(Mutant::name).contains(ExcuseMutants.beside(excuse));
+    assertThat(ALL).anyMatch(it -> it.name().endsWith(ExcuseMutants.beside(excuse)));
   }
 
   private static byte[] classFile(String name) throws IOException {

@@ -64,6 +64,8 @@ final class TierMutants {
       step 7 at 11 east incremental-alter-configs topic=events set=remote.copy.lag.ms=0
       """;
 
+  static final Edit NEVER_EXPIRES =
+      in("tiering.lead.LiveCollection", "find").takes("finalExpiryMs", 0L);
   private static final Edit IGNORES_MANIFEST =
       in("tiering.catalog.RecoveryPlan", "isLost").returns(false);
   private static final Edit IGNORES_OBJECTS =
@@ -213,6 +215,16 @@ final class TierMutants {
             1,
             "ObjectsMatchCatalog",
             in("tiering.lead.DeletedTopics", "track").isEmpty()),
+        of(
+            "keeps the retired segments of a mirror",
+            """
+            scenario nodes=1 seconds=6 topology=pair workloads=none
+            topic events partitions=4 remote.storage.enable=true local.retention.bytes=1 retention.bytes=1000 segment.ms=500
+            client idempotent events
+            """,
+            1,
+            "StoreIsEmptied",
+            NEVER_EXPIRES),
         of(
             "lets a compacted segment begin behind its first offset",
             COMPACTION,

@@ -14,7 +14,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 /// check that segments have their objects.
 ///
 /// @param leaders of all partitions that exist
-/// @param mayKeepRetired the partitions whose segments below the log start may outlast the run
+/// @param mayKeepRetired the partitions whose segments below the log start may wait for the trash
+///   to expire. [StoreIsEmptied] checks them afterwards
 /// @param mayKeepDeleted the same for the objects of deleted topics
 public record ObjectsMatchCatalog(
     Map<History, Partition> leaders,
@@ -40,8 +41,7 @@ public record ObjectsMatchCatalog(
                 .filter(key -> isChecked(topicOf(key), Integer.parseInt(key.split("/", -1)[3])))
                 .filter(key -> catalog.ownerOf(key).isEmpty() && !catalog.isForgotten(key))
                 .map(key -> "no segment has " + key),
-            // The manifest of a partition that never had a segment is deleted on a best effort.
-            // So is that of a partition which the catalog has lost.
+            // Only a later listing finds the manifest of a partition that the catalog lacks.
             bucket.below("").keySet().stream()
                 .filter(key -> catalog.knowsPartitionOf(key) && !catalog.hasLostRecords())
                 .filter(key -> !exists(topicOf(key)) && !mayKeepDeleted)

@@ -33,6 +33,10 @@ public final class PastSettings {
     return tiered;
   }
 
+  public boolean wasTieringDisabled() {
+    return tieringWasDisabled;
+  }
+
   public boolean hadShortRetention() {
     return retentionBytes < Long.MAX_VALUE || retentionMs < LogConfig.DEFAULTS.retentionMs();
   }
