@@ -173,7 +173,7 @@ public final class FaultInjector {
 
   /// Whether a broker may serve batches with a wrong checksum.
   public boolean hasCorruptedBatches() {
-    return done.containsKey(FaultKind.BIT_FLIP) || done.containsKey(FaultKind.CORRUPT_JOURNAL);
+    return done.keySet().stream().anyMatch(FaultKind::corruptsBatches);
   }
 
   /// Whether Kafka would keep the broker's replicas in sync now.

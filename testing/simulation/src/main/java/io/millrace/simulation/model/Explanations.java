@@ -158,6 +158,11 @@ public record Explanations(Model model, String cluster) {
             || model.operator.any(it -> it.has("group", group.name())));
   }
 
+  /// Whether a consumer may get a batch with a wrong checksum.
+  public boolean mayBeCorrupt() {
+    return grant(Excuse.CORRUPT_BATCH, "reads", model.faults.hasCorruptedBatches(cluster));
+  }
+
   public boolean mayHaveGrown(String topic) {
     return model.operator.all("create-partitions").anyMatch(it -> it.has("topic", topic));
   }

@@ -52,7 +52,7 @@ public final class FaultHistory {
     addReplicaRestores(cluster, log);
   }
 
-  /// For a model in which no other fault excuses anything.
+  /// For a model in which no other fault excuses anything but a wrong checksum.
   public void addReplicaRestores(String cluster, FaultLog log) {
     replicaRestores.put(cluster, log);
   }
@@ -107,6 +107,11 @@ public final class FaultHistory {
 
   boolean hasWrongClock(String cluster) {
     return in(cluster).anyMatch(it -> WRONG_CLOCKS.contains(it.kind()));
+  }
+
+  boolean hasCorruptedBatches(String cluster) {
+    return replicaRestores.get(cluster) instanceof FaultLog log
+        && log.injections().stream().anyMatch(it -> it.kind().corruptsBatches());
   }
 
   boolean hasReplacedCluster() {

@@ -224,6 +224,11 @@ public enum FaultKind {
     };
   }
 
+  /// Whether a broker may serve batches with a wrong checksum afterwards.
+  public boolean corruptsBatches() {
+    return this == BIT_FLIP || this == CORRUPT_JOURNAL;
+  }
+
   /// Caused from outside the node's process. Drawn from a separate stream, and not among the usual.
   public boolean isExternal() {
     return switch (this) {

@@ -229,7 +229,7 @@ abstract class GroupReader extends Application implements GroupMember.Listener {
                         }));
               } else if (claim.revoked
                   || data.errorCode() != Errors.NONE.code()
-                  || !poll.isSound(name, true)) {
+                  || !poll.isSound(name, context.explanations().mayBeCorrupt())) {
                 retry(claim, () -> poll(claim, offset, processor));
               } else {
                 deliver(claim, poll, processor);
