@@ -149,6 +149,10 @@ final class TierProbe {
     boolean mayHaveGaps =
         program.topology() != Topology.SINGLE
             && program.topicNames().contains(Topology.sharedName(leader.id().topic()));
+    // The first segment of a restored log may have batches below its start.
+    if (history.endOffset() == 0 && leader.logStartOffset() > 0) {
+      history.onUnseenRecords();
+    }
     for (RecordBatch batch : CommittedBatches.from(history.endOffset(), node, leader)) {
       if (batch.baseOffset() != history.endOffset() && !mayHaveGaps) {
         history.onUnseenRecords();
