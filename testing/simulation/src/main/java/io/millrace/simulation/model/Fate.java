@@ -6,7 +6,8 @@ public enum Fate implements Outcome {
   KEPT,
   /// In a side topic.
   SAVED,
-  /// In another cluster, after a command removed it here or this cluster stopped mirroring.
+  /// In another cluster, after a command removed it here, or this cluster stopped mirroring or
+  /// failed over during a new copy.
   MIRRORED,
   /// In a stopped mirror, behind an open transaction.
   UNSTABLE,

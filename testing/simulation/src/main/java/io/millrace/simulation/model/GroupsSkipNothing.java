@@ -70,7 +70,9 @@ final class GroupsSkipNothing {
     }
   }
 
+  /// A new group begins at the log start offset, so earlier records were never its jobs.
   private void checkExpiredJobs(ClusterView view) {
+    long startedNanos = startedNanos(view);
     Set<String> delivered = end.clients.deliveredTo(group, view.name());
     if (!end.mayBeCompacted(group.topic())
         && rewinds(view).commands(input).isEmpty()
@@ -80,6 +82,7 @@ final class GroupsSkipNothing {
           .filter(item ->
               item.partition().equals(input)
                   && item.write().isAcknowledged()
+                  && item.write().acknowledgedNanos > startedNanos
                   && !delivered.contains(item.value())
                   && !view.keeps(item)
                   && end.removals(item, view).anyMatch(Removal::isRoutine)
@@ -89,6 +92,19 @@ final class GroupsSkipNothing {
           .findFirst()
           .ifPresent(item -> fail("never got " + item));
     }
+  }
+
+  /// The first delivery, if a step or a fault may have delayed the group's start; otherwise 0.
+  private long startedNanos(ClusterView view) {
+    boolean mayBeLate =
+        end.faults.in(view.name()).findAny().isPresent()
+            || end.program.steps().stream()
+                .anyMatch(it ->
+                    it.action().equals(Step.STOP_CLIENT) && it.options().is("group", group.name()));
+    return end.clients.deliveryNanos(group, view.name()).values().stream()
+        .min(Long::compare)
+        .filter(_ -> mayBeLate)
+        .orElse(0L);
   }
 
   private boolean wasGoneBefore(Write.Item item, Removal command) {

@@ -114,6 +114,13 @@ final class KeptOrReported {
       SwitchesKeepEarlierRecords.checkMirrored(end.operator, item, removals);
       return Fate.MIRRORED;
     }
+    if (hasHandedOver(item, home)
+        && end.views().stream()
+            .anyMatch(view ->
+                view.keeps(item) && view.warnsOfLinks() && !end.operator.isPrimary(view.name()))) {
+      // That mirror cannot save the record yet.
+      return Fate.MIRRORED;
+    }
     for (Removal removal : removals) {
       if (removal.isRoutine()) {
         return removal.cause() instanceof Removal.Compaction ? Excuse.REPLACED : Excuse.EXPIRED;
@@ -127,15 +134,17 @@ final class KeptOrReported {
     return reportedFate(item, home);
   }
 
+  /// A cluster that failed over while it copied its log again has left its records to the other.
+  private boolean hasHandedOver(Write.Item item, ClusterView home) {
+    return end.operator.any(it -> it.isAt(home.name()) && it.warnedOfRecopy(item.partition()));
+  }
+
   /// The losses of tiered records that a restore causes, and that the cluster reports.
   private @Nullable Excuse reportedFate(Write.Item item, ClusterView home) {
     if (MissingKeysReturn.explains(end, item, home)) {
       return Excuse.KEY_MISSING;
     }
-    // A cluster that failed over while it copied its log again has left its records to the other.
-    boolean handedOver =
-        end.operator.any(it -> it.isAt(home.name()) && it.warnedOfRecopy(item.partition()));
-    if ((handedOver ? end.views().stream() : Stream.of(home))
+    if ((hasHandedOver(item, home) ? end.views().stream() : Stream.of(home))
         .anyMatch(view -> end.isUnreadable(item, view))) {
       return Excuse.UNREADABLE;
     }

@@ -675,6 +675,23 @@ final class ExcuseMutants {
             step 0 at 0 east disk-error node=1 other=2 for=3 detail=0
             """,
             in("server.api.group.OffsetCommitHandler", "handle").doesNotCall("commitOffsets")),
+        of(
+            "a late start of a share group, health omits its expired jobs",
+            "GroupsSkipNothing",
+            "seconds=12",
+            "retention.ms=2000 segment.ms=500",
+            """
+            client idempotent events
+            client share-consumer events
+            step 0 at 0 east stop-client group=events-share-consumer for=4
+            step 1 at 7 east stop-client group=events-share-consumer for=5
+            """,
+            in("admin.health.QueueHealth", "retentionProblems").takes("recent", false)),
+        Mutant.of(
+                PREFIX + "a blocked side topic, a plan omits the new copy",
+                regression("failover-during-a-new-copy-meets-an-unsafe-side-topic"),
+                in("linking.ledger.Gaps", "recopies").takes("isEmpty", true))
+            .caught(1, Set.of("KeptOrReported")),
         Mutant.of(
                 PREFIX + "a new copy, a link is deleted without consent",
                 regression("link-is-deleted-during-a-new-copy"),
