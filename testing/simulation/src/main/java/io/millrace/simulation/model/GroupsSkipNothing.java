@@ -89,6 +89,7 @@ final class GroupsSkipNothing {
                   // A command may have removed it before it would have expired.
                   && end.removals(item, view)
                       .allMatch(it -> it.isRoutine() || wasGoneBefore(item, it)))
+          .filter(item -> !excuse(Excuse.CHANGED_GROUP, input, isGivenUp(item)))
           .findFirst()
           .ifPresent(item -> fail("never got " + item));
     }
@@ -105,6 +106,15 @@ final class GroupsSkipNothing {
         .min(Long::compare)
         .filter(_ -> mayBeLate)
         .orElse(0L);
+  }
+
+  /// Whether a command has moved the group past the record, or deleted its offsets afterwards.
+  private boolean isGivenUp(Write.Item item) {
+    return resetsBeyond(item.offset()).findAny().isPresent()
+        || end.operator
+            .all("delete-groups", "delete-share-group-offsets")
+            .anyMatch(
+                it -> it.has("group", group.name()) && item.write().beganNanos < it.acceptedNanos);
   }
 
   private boolean wasGoneBefore(Write.Item item, Removal command) {

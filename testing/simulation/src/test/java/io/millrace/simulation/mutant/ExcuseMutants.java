@@ -676,7 +676,7 @@ final class ExcuseMutants {
             """,
             in("server.api.group.OffsetCommitHandler", "handle").doesNotCall("commitOffsets")),
         of(
-            "a late start of a share group, health omits its expired jobs",
+            "a late start and a lower reset, health omits the expired jobs",
             "GroupsSkipNothing",
             "seconds=12",
             "retention.ms=2000 segment.ms=500",
@@ -685,6 +685,7 @@ final class ExcuseMutants {
             client share-consumer events
             step 0 at 0 east stop-client group=events-share-consumer for=4
             step 1 at 7 east stop-client group=events-share-consumer for=5
+            step 2 at 11.5 east alter-share-group-offsets group=events-share-consumer offset=1
             """,
             in("admin.health.QueueHealth", "retentionProblems").takes("recent", false)),
         Mutant.of(
