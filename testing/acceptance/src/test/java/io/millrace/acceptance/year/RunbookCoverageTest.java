@@ -61,6 +61,7 @@ class RunbookCoverageTest {
           "operate/balance.md#The balancer",
           "operate/recovery.md#Recovery",
           "operate/failure-detection.md#A restarted broker",
+          "operate/trash.md#Limits",
           "secure/cluster.md#Secure a new cluster");
 
   private final Map<String, String> sections = Runbook.sections();
