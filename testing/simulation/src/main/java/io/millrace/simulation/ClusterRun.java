@@ -429,6 +429,7 @@ final class ClusterRun {
       probe.glance(node, assembly.hosted());
       durable.check(node, assembly.hosted());
       if (assembly.image() instanceof MetadataImage image) {
+        probe.onImage(image);
         redundancy.check(node, image);
         stalls.observe(node.name(), image, world.nanos());
         cluster.writeCaching().observe(node, image, world.nanos());

@@ -30,6 +30,7 @@ public final class ReplicaProbe {
   private OneLeaderAnEpoch oneLeaderAnEpoch = new OneLeaderAnEpoch();
   private LeaderCompleteness leaderCompleteness;
   private int rollbacks;
+  private long imageOffset = -1;
 
   private record Hosted(TopicTable table, Watched[] replicas) {}
 
@@ -95,6 +96,7 @@ public final class ReplicaProbe {
     guardNeverWaits.check(node);
     if (node.rollbacks() > rollbacks) {
       rollbacks = node.rollbacks();
+      imageOffset = -1;
       oneLeaderAnEpoch = new OneLeaderAnEpoch();
       leaderCompleteness = new LeaderCompleteness(this::isTruncating, mayLackRecords);
     }
@@ -116,6 +118,14 @@ public final class ReplicaProbe {
         }
         replica.epoch = -1;
       }
+    }
+  }
+
+  /// A topic may be deleted and created again between two [looks][#look].
+  public void onImage(MetadataImage image) {
+    if (image.offset() > imageOffset) {
+      imageOffset = image.offset();
+      leaderCompleteness.forgetDeleted(image.topics());
     }
   }
 
