@@ -113,8 +113,13 @@ public record Chain(List<Link> links, boolean gapsAreLost, long bytes, long miss
     if (begun.isEmpty() || at >= log.localStartOffset) {
       return null;
     }
+    // A log in the trash may predate a truncation, after which its own segments are unverified.
+    int epoch = log.epochs.epochForOffset(at);
     RemoteSegment newest =
-        Collections.max(begun, Comparator.comparingInt(RemoteSegment::lastEpoch));
+        Collections.max(
+            begun,
+            Comparator.comparing((RemoteSegment it) -> it.epochAt(at) == epoch)
+                .thenComparingInt(RemoteSegment::lastEpoch));
     long end = Math.min(newest.servableEnd(log.epochs), log.localStartOffset);
     boolean knowsEpoch = log.epochs.epochForOffset(end - 1) >= 0;
     return new Link(

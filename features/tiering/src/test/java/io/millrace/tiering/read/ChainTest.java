@@ -70,6 +70,14 @@ class ChainTest {
   }
 
   @Test
+  void anUnverifiedSegmentOfTheLogsEpochPrecedesOneOfALaterHistory() {
+    RemoteSegment unverified = segment(0, 50, 0, ~0, 0, 0, 0);
+
+    assertThat(chain(0, 50, unverified, segment(0, 60, 7)).links())
+        .containsExactly(new Chain.Link(unverified, 0, 50));
+  }
+
+  @Test
   void aShorterSegmentEndsTheHistoryIfALongerOneIsUnverifiedThere() {
     assertThat(
             RemoteSegment.BY_PROGRESS.compare(segment(35, 50, 0), segment(0, 70, 0, ~7, 35, 0, 0)))
