@@ -23,9 +23,9 @@ import java.util.Set;
 /// - timers do not become more.
 public final class NothingLeaks {
 
-  /// Between two nodes, without those of fetchers. Raft, heartbeats, clock checks, coordinators and
-  /// each kind of management request keep their own in each direction.
-  private static final int MAX_OTHER_CONNECTIONS = 34;
+  /// Between two nodes, without those of fetchers. Raft, heartbeats, clock checks, coordinators,
+  /// the tier catalog and each kind of management request keep their own in each direction.
+  private static final int MAX_OTHER_CONNECTIONS = 38;
 
   /// In both directions, for partitions that are synced or not, and in sync or catching up.
   private static final int CONNECTIONS_PER_FETCHER = 8;
