@@ -213,6 +213,10 @@ public final class LogRewrites {
       });
     } catch (IOException e) {
       guard.run(effects -> {
+        if (e instanceof ShortageException && replica.lifecycle().hasLog()) {
+          // The log may have been emptied before the space ran out.
+          adoptOffsets(formerStart);
+        }
         replica.endRewrite();
         effects.failDisk(e);
         LeaderState next = replica.roles().takePostponed();
