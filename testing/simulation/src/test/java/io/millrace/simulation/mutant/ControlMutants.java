@@ -23,6 +23,11 @@ final class ControlMutants {
                 in("server.NodeAuthorizer", "follower").doesNotCall("onAcls"))
             .caught(1, Set.of("RightsHeld")),
         Mutant.of(
+                "a node leaves its connections open after a timeout",
+                "nodes=3 seconds=30 workloads=idempotent faults=pause,cut",
+                in("peer.PeerSession", "end").doesNotCall("Connection.close"))
+            .caught(1, Mutant.LEAKED),
+        Mutant.of(
                 "a fetch is answered without asking for rights",
                 STRANGERS,
                 in("server.api.data.AllowedTopics", "allows").returns(true))
