@@ -13,6 +13,7 @@ import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PeerOperations.PeerInfo;
 import io.millrace.linking.sync.AclSync;
 import io.millrace.linking.sync.CaughtUpTimes;
 import io.millrace.linking.sync.ChainedCopies;
@@ -234,7 +235,7 @@ final class LinkDriver {
         .thenApply(source -> {
           boolean identified = source.identity().incarnation() != null && knowsIncarnation();
           if (!identified && host.sharesNoTopic(link, source)) {
-            selection = TopicSelection.of(link, host.image(), source, Set.of());
+            selection = TopicSelection.of(link, host.image(), source, PeerInfo.NO_LINKS);
             throw new InvalidRequestException(
                 "The source has none of the link's topics, and may have lost its data. The link changes nothing. To keep the topics, fail over and delete the link. Otherwise delete them here.");
           }

@@ -29,10 +29,12 @@ public record HandshakeHandler(LinkHost host) {
     List<String> foreign = new ArrayList<>();
     List<String> claimed = new ArrayList<>();
     List<String> linked = new ArrayList<>();
+    List<String> mirrorsOfCaller = new ArrayList<>();
     Map<String, LedgerEntry> withCaller = new TreeMap<>();
     for (Link link : links.values()) {
       LedgerEntry last = new Ledger(image, link).last();
-      if (link.isMesh() || last.remote().isSameCluster(request.caller())) {
+      boolean leadsToCaller = last.remote().isSameCluster(request.caller());
+      if (link.isMesh() || leadsToCaller) {
         withCaller.put(link.name(), last);
       }
       link.topics(image)
@@ -41,6 +43,9 @@ public record HandshakeHandler(LinkHost host) {
               linked.add(topic.topicId().toString());
               if (link.state().claimsPrimary() && link.prefix().isEmpty()) {
                 claimed.add(topic.topicId().toString());
+              }
+              if (leadsToCaller && topic.isMirror() && !link.state().acceptsWrites()) {
+                mirrorsOfCaller.add(topic.topicId().toString());
               }
             }
           });
@@ -78,6 +83,7 @@ public record HandshakeHandler(LinkHost host) {
         withCaller.get(request.name()) instanceof LedgerEntry last
             ? Claim.of(host.identity(), last)
             : null,
-        ChainedCopies.publish(image, context::seesTopic));
+        ChainedCopies.publish(image, context::seesTopic),
+        mirrorsOfCaller);
   }
 }

@@ -17,12 +17,12 @@ import io.millrace.linking.peer.MirrorRegistry.SourceView;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.state.BrokerOperations.LinkProgress;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PeerOperations.PeerInfo;
 import io.millrace.linking.sync.TopicSelection;
 import io.millrace.linking.sync.TopicSync;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -197,7 +197,10 @@ public final class LinkObserver {
     // New topics are included, so that their facts are known as soon as their mirrors exist.
     Stream<String> added =
         link.state().fetches()
-            ? TopicSelection.of(link, host.image(), remote, Set.of()).added().values().stream()
+            ? TopicSelection.of(link, host.image(), remote, PeerInfo.NO_LINKS)
+                .added()
+                .values()
+                .stream()
                 .filter(_ -> link.prefix().isEmpty())
                 .map(topic -> topic.topicId().toString())
             : Stream.empty();

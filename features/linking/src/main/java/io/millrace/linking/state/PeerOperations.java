@@ -44,6 +44,7 @@ public final class PeerOperations {
   ///   release 0.6
   /// @param claim null unless the receiver has this link with the caller
   /// @param newCopies see [NewCopy]; by topic id and partition, and null if there is none
+  /// @param mirrorsOfCaller the ids of mirrors whose source is the caller; null if there is none
   public record PeerInfo(
       int epoch,
       boolean nameInUse,
@@ -54,9 +55,11 @@ public final class PeerOperations {
       List<String> claimed,
       @Nullable List<String> linked,
       @Nullable Claim claim,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable Map<String, Long> newCopies) {
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable Map<String, Long> newCopies,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<String> mirrorsOfCaller) {
     public static final PeerInfo NO_LINKS =
-        new PeerInfo(0, false, false, List.of(), List.of(), List.of(), List.of(), null, null, null);
+        new PeerInfo(
+            0, false, false, List.of(), List.of(), List.of(), List.of(), null, null, null, null);
 
     public PeerInfo requireSupportedRelease() {
       if (linked == null) {

@@ -3,11 +3,12 @@ package io.millrace.linking.sync;
 import io.millrace.admin.link.LinkStatus;
 import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PeerOperations.PeerInfo;
 import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.metadata.link.LinkedTopic.Mode;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -32,9 +33,12 @@ public record TopicSelection(
     Map<String, String> failures,
     Set<String> unprotected) {
 
-  /// @param sourceMirrors the ids of source topics to skip because they are mirrors themselves
   public static TopicSelection of(
-      Link link, MetadataImage image, RemoteMetadata source, Collection<String> sourceMirrors) {
+      Link link, MetadataImage image, RemoteMetadata source, PeerInfo sourceInfo) {
+    Set<String> sourceMirrors =
+        link.prefix().isEmpty() ? Set.of() : Set.copyOf(sourceInfo.mirrors());
+    Set<String> ownMirrors =
+        Set.copyOf(Objects.requireNonNullElse(sourceInfo.mirrorsOfCaller(), List.of()));
     var selection =
         new TopicSelection(
             new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeSet<>());
@@ -69,6 +73,10 @@ public record TopicSelection(
         selection.skipped.put(
             topic.name(),
             "it is a mirror itself, and a link with a prefix copies only a cluster's own topics");
+      } else if (ownMirrors.contains(topic.topicId().toString())) {
+        selection.skipped.put(
+            topic.name(),
+            "the source mirrors it from this cluster, so mirroring it would form a loop. To copy it back, first fail over or delete the source's link");
       } else {
         selection.added.put(name, topic);
       }

@@ -9,6 +9,7 @@ import io.millrace.linking.remote.RemoteMetadata;
 import io.millrace.linking.remote.Requests;
 import io.millrace.linking.state.FormerlyCompacted;
 import io.millrace.linking.state.Link;
+import io.millrace.linking.state.PeerOperations.PeerInfo;
 import io.millrace.log.history.EpochJumps;
 import io.millrace.metadata.link.LinkUpdate;
 import io.millrace.metadata.link.LinkUpdate.SettingsChange;
@@ -21,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -43,11 +43,24 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
       List.of(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "local.retention.*");
 
   public CompletableFuture<TopicSelection> select() {
-    CompletableFuture<Set<String>> mirrors =
-        link.prefix().isEmpty()
-            ? completedFuture(Set.of())
-            : host.sourceInfo(link).thenApply(info -> Set.copyOf(info.mirrors()));
-    return mirrors.thenApply(ids -> TopicSelection.of(link, host.image(), source, ids));
+    var selection = TopicSelection.of(link, host.image(), source, PeerInfo.NO_LINKS);
+    return link.prefix().isEmpty()
+            && selection.added().values().stream().noneMatch(TopicSync::mayBeMirror)
+        ? completedFuture(selection)
+        : host.sourceInfo(link)
+            .thenApply(info -> TopicSelection.of(link, host.image(), source, info));
+  }
+
+  /// A mirror begins with a leader epoch of at least the margin, so a new topic needs no handshake.
+  private static boolean mayBeMirror(MetadataResponseTopic topic) {
+    return leaderEpoch(topic) >= EpochJumps.MIRROR_MARGIN;
+  }
+
+  private static int leaderEpoch(MetadataResponseTopic topic) {
+    return topic.partitions().stream()
+        .mapToInt(MetadataResponsePartition::leaderEpoch)
+        .max()
+        .orElse(0);
   }
 
   public CompletableFuture<?> addTopics(TopicSelection selection) {
@@ -95,12 +108,7 @@ public record TopicSync(LinkHost host, Link link, RemoteMetadata source) {
                 remote.partitions().getFirst().replicaNodes().size()),
             1,
             image.cluster().brokers().size());
-    int epoch =
-        remote.partitions().stream()
-                .mapToInt(MetadataResponsePartition::leaderEpoch)
-                .max()
-                .orElse(0)
-            + EpochJumps.MIRROR_MARGIN;
+    int epoch = leaderEpoch(remote) + EpochJumps.MIRROR_MARGIN;
     boolean tiers = !host.settings().tierStore().isEmpty();
     var definition =
         new TopicDefinition(

@@ -195,6 +195,10 @@ final class LinkMutants {
             "MirrorScenes.operatorMistakesAreRefusedWithTheirReason",
             in("linking.sync.TopicSelection", "obstacle").isEmpty()),
         scene(
+            "a cluster mirrors the mirror of a topic that it has deleted",
+            "DeletedLinkScenes.aDeletedTopicIsCopiedBackOnlyWhileItsMirrorHasNoLink",
+            in("linking.sync.TopicSync", "mayBeMirror").returns(false)),
+        scene(
             "a half-mirrored transaction keeps its marker",
             HALF_MIRRORED,
             in("linking.atomicity.MirrorLeaders", "findTarget")

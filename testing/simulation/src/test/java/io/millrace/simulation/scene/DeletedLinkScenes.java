@@ -59,6 +59,34 @@ public final class DeletedLinkScenes {
     assertThat(pair.west.read(LinkOperations.FAILOVER, LINK).topics()).containsExactly("orders");
   }
 
+  public static void aDeletedTopicIsCopiedBackOnlyWhileItsMirrorHasNoLink() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    var back = LinkSpec.of("back", "west", List.of());
+    new SiteAdmin(pair.clusters, pair.east).deleteTopic("orders");
+    assertThatThrownBy(() -> pair.east.apply(LinkOperations.CREATE, back))
+        .hasMessageContaining("loop");
+
+    pair.west.apply(LinkOperations.DELETE, LINK);
+    pair.east.apply(LinkOperations.CREATE, back);
+
+    pair.awaitEqual(ORDERS);
+    assertThat(pair.east.values(ORDERS)).containsExactly("a");
+    assertThatThrownBy(() -> pair.west.apply(LinkOperations.CREATE, SPEC))
+        .hasMessageContaining("loop");
+  }
+
+  public static void aRunningLinkSkipsTheMirrorOfATopicThatItsClusterDeletes() {
+    var pair = new LinkPair(1).mirroring(Map.of());
+    pair.west.createTopic("payments", 1, Map.of());
+    pair.east.apply(LinkOperations.CREATE, LinkSpec.of("back", "west", List.of()));
+
+    new SiteAdmin(pair.clusters, pair.east).deleteTopic("orders");
+    pair.runSeconds(3);
+
+    assertThat(pair.status(pair.east).skipped())
+        .anyMatch(it -> it.contains("orders") && it.contains("mirrors it from this cluster"));
+  }
+
   public static void theMirrorsOfADeletedLinkFailOverWithoutTheirSource() {
     var pair = new LinkPair(1).mirroring(Map.of());
     new SiteAdmin(pair.clusters, pair.east).beginTransaction("open", ORDERS, "never");
