@@ -321,7 +321,7 @@ final class DirectoryDuties {
     if (announced != null) {
       Retention.Announcement deletion = announced.deletion();
       announced.listener().sync();
-      if (deletion.emptiesLog()) {
+      if (deletion.needsFlush()) {
         FlushQueue.flush(entry, true);
       }
       guardian.guarded(log ->

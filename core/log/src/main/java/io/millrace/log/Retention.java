@@ -58,8 +58,9 @@ public final class Retention {
   /// A deletion that waits for a sync.
   ///
   /// @param endOffset the segments below it are deleted
-  /// @param emptiesLog whether a full flush must make the log's next offset durable
-  public record Announcement(long endOffset, boolean emptiesLog) {}
+  /// @param needsFlush whether a full flush must make the next offset of an emptied log durable, or
+  ///   end the journal's claims on those segments
+  public record Announcement(long endOffset, boolean needsFlush) {}
 
   /// The first half of [#apply], so that [RemovalListener#sync] can precede the deletion.
   public Announcement announce() throws IOException {
@@ -68,7 +69,9 @@ public final class Retention {
       return new Announcement(baseOf(0), false);
     }
     owner.removal().listener().beforeDeletion(baseOf(count));
-    return new Announcement(baseOf(count), recordEndIfEmptyFrom(baseOf(count)));
+    long end = baseOf(count);
+    return new Announcement(
+        end, recordEndIfEmptyFrom(end) || progress.journaled().hasClaimBelow(end));
   }
 
   /// The second half of [#apply]. It deletes nothing that the sync has not covered, and less if the
@@ -292,6 +295,7 @@ public final class Retention {
     if (log.snapshots.pending().areNeededAt(baseOf(count))) {
       log.snapshots.pending().writeNow();
     }
+    progress.journaled().beforeDeletion(log.disk, log.segments, baseOf(count));
     owner.removal().listener().beforeDeletion(baseOf(count));
     log.usage.markActive();
     List<Path> files = new ArrayList<>();

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///  spare  --the journal takes the first batches of a segment-->   bound to that segment
 ///  bound  --a flush has synced the segment, after its roll-->     deleted
+///  bound  --the segment is truncated, replaced or deleted-->      deleted
 /// ```
 ///
 /// Only a flush creates claims: enough for the active segment and the next one, so that neither a
@@ -164,6 +165,32 @@ public final class Coverage {
     if (replacedOffset == segmentOffset) {
       segmentOffset = NO_SEGMENT;
     }
+  }
+
+  public boolean hasClaimBelow(long offset) {
+    return bound.stream().anyMatch(it -> it.segmentOffset < offset);
+  }
+
+  /// Ends the claims on the segments below an offset, durably, so that a replay can tell their
+  /// deletion from a loss (J3). Blocks, unless a flush has ended them.
+  public void beforeDeletion(Disk disk, LogSegments segments, long belowOffset) throws IOException {
+    List<Binding> ending = bound.stream().filter(it -> it.segmentOffset < belowOffset).toList();
+    if (ending.isEmpty()) {
+      return;
+    }
+    // A power failure may still undo the deletion.
+    for (Binding binding : ending) {
+      if (segments.at(binding.segmentOffset) instanceof Segment segment) {
+        segment.file().sync();
+      }
+    }
+    Path folder = ending.getFirst().claim.folder();
+    disk.syncDirectory(folder);
+    for (Binding binding : ending) {
+      binding.claim.delete(disk);
+    }
+    disk.syncDirectory(folder);
+    bound.removeAll(ending);
   }
 
   /// Makes the log independent of the journal, durably, so that it may be truncated. Blocks.

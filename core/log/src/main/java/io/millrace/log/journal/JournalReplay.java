@@ -76,6 +76,7 @@ public final class JournalReplay {
   private final Set<Path> changedFolders = new TreeSet<>();
   private final Map<Long, DiskFile> segments = new LinkedHashMap<>();
   private final Map<Path, Span> spans = new TreeMap<>();
+  private boolean isVersion1;
 
   private JournalReplay(Disk disk, Path directory, boolean writes, LastStop lastStop) {
     this.createsSegments = lastStop == LastStop.UNKNOWN;
@@ -103,6 +104,7 @@ public final class JournalReplay {
     DiskFile file = disk.openForRead(path);
     try {
       Header header = Header.read(file);
+      isVersion1 = header != null && !header.beginsSegments();
       boolean whole = header != null && readRing(file, header);
       if (header != null && !changedFolders.isEmpty()) {
         // In a ring, later entries of a segment can lie before its first.
@@ -178,8 +180,9 @@ public final class JournalReplay {
     }
   }
 
-  /// Retention takes a log's first segments, and leaves their claims to the next flush. The folder
-  /// is listed, since that fails where the device does: no error may pass for a missing file.
+  /// The writer of a journal of version 1 may have deleted a log's first segments before their
+  /// claims. The folder is listed, since that fails where the device does: no error may pass for a
+  /// missing file.
   private Target findTarget(Claim claim, long segmentOffset) throws IOException {
     List<String> names = disk.isDirectory(claim.folder()) ? disk.list(claim.folder()) : List.of();
     if (!claim.isAmong(names)) {
@@ -194,6 +197,7 @@ public final class JournalReplay {
             .mapToLong(LogFiles::offsetOf)
             .min()
             .orElse(segmentOffset);
-    return createsSegments && firstOffset <= segmentOffset ? Target.MISSING : Target.VOID;
+    boolean mayBeDeleted = isVersion1 && segmentOffset < firstOffset;
+    return createsSegments && !mayBeDeleted ? Target.MISSING : Target.VOID;
   }
 }
