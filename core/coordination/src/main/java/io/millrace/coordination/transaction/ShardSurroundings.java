@@ -30,6 +30,10 @@ interface ShardSurroundings {
   /// See [RestorableTopics#deletedSince].
   List<Uuid> deletedTopics(Transaction transaction);
 
+  /// Whether the metadata was just restored, and the transaction includes a topic of a cluster
+  /// link. If the restore has undone a switch, the next one aborts the records in that topic.
+  boolean mayRepeatSwitch(Transaction transaction);
+
   /// In which the shard writes.
   int leaderEpoch(TopicPartition shard);
 

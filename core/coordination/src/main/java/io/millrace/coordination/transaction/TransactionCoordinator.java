@@ -6,6 +6,8 @@ import io.millrace.coordination.shard.LoadTimes;
 import io.millrace.coordination.shard.RuntimeSettings;
 import io.millrace.coordination.shard.ShardHosting;
 import io.millrace.coordination.shard.ShardLeadership;
+import io.millrace.metadata.identity.MetadataRestores;
+import io.millrace.metadata.link.LinkedTopic;
 import io.millrace.peer.Peers;
 import io.millrace.replication.region.RegionRoutes;
 import io.millrace.runtime.Application;
@@ -168,6 +170,14 @@ public final class TransactionCoordinator implements AutoCloseable {
     @Override
     public List<Uuid> deletedTopics(Transaction transaction) {
       return operations.deletedTopics(transaction);
+    }
+
+    @Override
+    public boolean mayRepeatSwitch(Transaction transaction) {
+      MetadataImage current = image;
+      return MetadataRestores.isUnconfirmed(current)
+          && transaction.partitions().stream()
+              .anyMatch(it -> LinkedTopic.of(current, it.topic()) != null);
     }
 
     @Override

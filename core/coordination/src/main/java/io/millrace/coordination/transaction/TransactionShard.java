@@ -5,6 +5,7 @@ import io.millrace.coordination.shard.ShardCharges;
 import io.millrace.runtime.Application;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,9 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   private final ShardSurroundings surroundings;
   private final ShardCharges charges;
   private final TimelineHashMap<String, Transaction> transactions;
+
+  /// The start times of the transactions that were open at a restore and must not commit, by id.
+  private final Map<String, Long> interrupted = new HashMap<>();
 
   TransactionShard(
       TopicPartition shard,
@@ -69,6 +73,12 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   @Override
   public void onLoaded(CoordinatorMetadataImage image) {
     charges.onLoaded();
+    transactions.forEach((id, transaction) -> {
+      if (transaction.state() == TransactionState.ONGOING
+          && surroundings.mayRepeatSwitch(transaction)) {
+        interrupted.put(id, transaction.startMs());
+      }
+    });
     surroundings.onLoaded(shard);
   }
 
@@ -320,7 +330,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
       return answer(ProducerIdentity.refused(Errors.PRODUCER_FENCED));
     }
     if (known.state() == TransactionState.ONGOING) {
-      boolean refused = commit && hasLostTopic(known);
+      boolean refused = commit && (hasLostTopic(known) || isInterrupted(transactionalId, known));
       Transaction ending =
           known.ending(
               commit && !refused,
@@ -368,7 +378,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     if (known.isExhausted() && next < 0) {
       return answer(ProducerIdentity.refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
     }
-    boolean refused = commit && hasLostTopic(known);
+    boolean refused = commit && (hasLostTopic(known) || isInterrupted(transactionalId, known));
     Transaction ending =
         known.ending(
             commit && !refused,
@@ -389,6 +399,10 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
   /// is not fenced: its own abort then succeeds as a repetition.
   private boolean hasLostTopic(Transaction open) {
     return !surroundings.deletedTopics(open).isEmpty();
+  }
+
+  private boolean isInterrupted(String transactionalId, Transaction open) {
+    return interrupted.get(transactionalId) instanceof Long startMs && startMs == open.startMs();
   }
 
   /// The producers whose commits wait for their completion, and include this deleted topic.
@@ -430,13 +444,14 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
 
   // ---- time ----
 
-  /// Aborts what has been open for longer than its producer said.
+  /// Aborts what has been open for longer than its producer said, or is [#interrupted].
   CoordinatorResult<Decision<Errors>, CoordinatorRecord> abortTimedOut() {
     long nowMs = surroundings.nowMs();
     List<CoordinatorRecord> records = new ArrayList<>();
     List<Ending> endings = new ArrayList<>();
     transactions.forEach((id, transaction) -> {
-      if (transaction.state() == TransactionState.ONGOING && transaction.isTimedOut(nowMs)) {
+      if (transaction.state() == TransactionState.ONGOING
+          && (transaction.isTimedOut(nowMs) || isInterrupted(id, transaction))) {
         Transaction fenced = fence(transaction);
         if (fenced != null) {
           records.add(record(id, fenced));

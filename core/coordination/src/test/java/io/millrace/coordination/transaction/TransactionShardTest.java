@@ -40,6 +40,7 @@ class TransactionShardTest implements ShardSurroundings {
   private long nextProducerId = 100;
   private long metadataOffset = 10;
   private long deletionOffset = -1;
+  private boolean restored;
 
   private TransactionShard empty() {
     return new TransactionShard(
@@ -77,6 +78,11 @@ class TransactionShardTest implements ShardSurroundings {
   @Override
   public List<Uuid> deletedTopics(Transaction transaction) {
     return transaction.metadataOffset() < deletionOffset ? List.of(DELETED) : List.of();
+  }
+
+  @Override
+  public boolean mayRepeatSwitch(Transaction transaction) {
+    return restored;
   }
 
   @Override
@@ -193,6 +199,34 @@ class TransactionShardTest implements ShardSurroundings {
     ProducerIdentity next = ends(producer, false).answer();
     adds(next, ORDERS);
     assertThat(ends(next, true).answer().error()).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void refusesOnlyTheCommitThatWasOpenAtARestore() {
+    ProducerIdentity producer = begins();
+    adds(producer, ORDERS);
+    restored = true;
+    reload();
+
+    Decision<ProducerIdentity> commit = ends(producer, true);
+    complete(commit);
+
+    assertThat(commit.answer().error()).isEqualTo(Errors.TRANSACTION_ABORTABLE);
+    ProducerIdentity next = ends(producer, false).answer();
+    nowMs++;
+    adds(next, ORDERS);
+    assertThat(ends(next, true).answer().error()).isEqualTo(Errors.NONE);
+  }
+
+  @Test
+  void abortsATransactionThatWasOpenAtARestoreBeforeItsTimeout() {
+    adds(begins(), ORDERS);
+    restored = true;
+    reload();
+
+    complete(apply(shard.abortTimedOut()));
+
+    assertThat(known().state()).isEqualTo(TransactionState.COMPLETE_ABORT);
   }
 
   @Test
