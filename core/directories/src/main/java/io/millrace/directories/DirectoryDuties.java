@@ -312,7 +312,7 @@ final class DirectoryDuties {
     Announced announced =
         guardian.compute(log -> {
           Retention retention = log.retention(now, postponedLimit(guardian, log, now, end));
-          if (!log.config().syncsBeforeAck()) {
+          if (!retention.needsAnnouncement(end)) {
             removeFiles(entry, log, retention.apply());
             return null;
           }

@@ -129,7 +129,7 @@ public final class Retention {
 
   /// Precedes [#apply], and rolls an active segment that it would delete.
   ///
-  /// @return the end of the deletable segments, if producer snapshots or the trash must be synced
+  /// @return the end of the deletable segments, if snapshots, the trash or the log must be synced
   ///   before [#apply]; otherwise -1. [LogFlusher#prepareSnapshots] writes snapshots without the
   ///   guard
   public long begin() throws IOException {
@@ -139,7 +139,13 @@ public final class Retention {
       return -1;
     }
     long end = log.segments.get(count).baseOffset();
-    return log.snapshots.pending().areNeededAt(end) || log.config().syncsBeforeAck() ? end : -1;
+    return log.snapshots.pending().areNeededAt(end) || needsAnnouncement(end) ? end : -1;
+  }
+
+  /// Whether a sync must precede the deletion of the segments below this offset. With write
+  /// caching, the journal still claims those that got transaction markers.
+  public boolean needsAnnouncement(long endOffset) {
+    return log.config().syncsBeforeAck() || progress.journaled().hasClaimBelow(endOffset);
   }
 
   /// Lowers the high watermark for [#apply] to the first segment that needs a [RecordTimeCheck].
