@@ -168,11 +168,13 @@ public final class RemovedRecordsReturn {
                 && (!exact || offset == item.offset()))) {
       return Fate.RESTORED;
     }
-    // The trash has the log as routine cleanup had left it.
-    Predicate<Write.Item> returns =
-        later -> restored.stream().anyMatch(log -> log.offsets().containsKey(later.value()));
+    // The trash has the log as routine cleanup had left it, until it is evicted or damaged.
+    Predicate<Write.Item> reachedTrash =
+        later ->
+            damaged.containsKey(later)
+                || restored.stream().anyMatch(log -> log.offsets().containsKey(later.value()));
     if (topic.isCompactedRoutinely()
-        && end.isReplaced(item, Write.NEVER, returns, end.view(item.write().cluster))) {
+        && end.isReplaced(item, Write.NEVER, reachedTrash, end.view(item.write().cluster))) {
       return Excuse.REPLACED;
     }
     if (hasExpired(end, item, removals)) {

@@ -287,6 +287,17 @@ final class ExcuseMutants {
             """,
             in("trash.Trash", "onEvicted").isEmpty()),
         of(
+            "a later eviction, compaction drops the latest value",
+            "RemovedRecordsReturn",
+            "seconds=7 faults=low-space",
+            COMPACTED,
+            """
+            client idempotent events
+            step 0 at 4 east delete-topics topic=events
+            step 1 at 4.5 east low-space node=1 other=2 for=2 detail=0
+            """,
+            DROPS_LATEST_VALUE),
+        of(
             "an eviction on one broker, a restore assigns no replicas",
             "Progress",
             "nodes=3 seconds=4 faults=low-space",
