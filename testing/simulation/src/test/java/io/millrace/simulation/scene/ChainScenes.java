@@ -69,6 +69,8 @@ public final class ChainScenes {
 
   public static void aReplicaOfTheLastMirrorThatWasOfflineCopiesAgain() {
     var pair = chain(3);
+    // `north` must fetch from the new copy before its periodic handshake tells it of that copy.
+    pair.runSeconds(1);
     missTombstone(pair);
     // Its newest record is recent, and no gap follows that.
     pair.await(() -> north(pair).values(ORDERS).contains("filler"));
