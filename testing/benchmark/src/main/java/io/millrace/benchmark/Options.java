@@ -165,7 +165,7 @@ public final class Options {
       names = "--publish",
       paramLabel = "DIR",
       description =
-          "Run the published rows, in at most 25 minutes. After each, write DIR/benchmark-results.json, .md and .svg, and the table of a README.md in or above DIR. Without --rows, skips the complete rows of the same build and machine.")
+          "Run the published rows, in at most 45 minutes. After each, write DIR/benchmark-results.json, .md and .svg, and the table of a README.md in or above DIR. Without --rows, skips the complete rows of the same build and machine.")
   @Nullable Path publish;
 
   @Option(names = "--json", description = "As --format json.")

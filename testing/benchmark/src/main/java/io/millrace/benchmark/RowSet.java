@@ -15,7 +15,7 @@ enum RowSet {
   List<String> rowNames() {
     return switch (this) {
       case PUBLISHED ->
-          List.of("fleet", "checkout-each", "million", "failover-broker", "production");
+          List.of("fleet", "checkout-each", "checkout", "million", "failover-broker", "production");
       case TARGETS ->
           List.of(
               "loop-balance",

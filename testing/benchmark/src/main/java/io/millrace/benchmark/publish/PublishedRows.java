@@ -57,6 +57,7 @@ public final class PublishedRows {
   private static final int FLEET_FETCH_WAIT_MS = 10_000;
 
   private static final int ORDER_RATE = 500;
+  private static final int TWO_MILLION_A_MINUTE = 33_334;
   private static final int RESTART_RATE = 250;
   private static final LoadShape EACH = LoadShape.checkout(24, 24, 250, 0);
 
@@ -69,8 +70,8 @@ public final class PublishedRows {
               Nodes.THREE,
               WITH_FLOOR,
               fleet(Map.of()),
-              440,
-              30,
+              680,
+              60,
               figures(CPU_MICROS_PER_RECORD, true, true)),
           new PublishedRow(
               "fleet-synced",
@@ -79,8 +80,8 @@ public final class PublishedRows {
               Nodes.THREE,
               DEFAULTS,
               fleet(Topic.DURABLE),
-              90,
-              3,
+              110,
+              5,
               figures(CPU_MICROS_PER_RECORD, true, false)),
           new PublishedRow(
               "checkout-each",
@@ -88,10 +89,20 @@ public final class PublishedRows {
               EACH.description(),
               Nodes.THREE,
               BROKERS,
-              new Paced(ORDER_RATE, trial -> new CheckoutLoad(trial, EACH, ORDER_RATE)),
-              170,
-              16,
+              checkout(EACH, ORDER_RATE),
+              330,
+              30,
               figures(CPU_MICROS_PER_RECORD, false, false)),
+          new PublishedRow(
+              "checkout",
+              "",
+              LoadShape.CHECKOUT.description(),
+              Nodes.THREE,
+              BROKERS,
+              checkout(LoadShape.CHECKOUT, TWO_MILLION_A_MINUTE),
+              220,
+              10,
+              figures(CPU_MICROS_PER_RECORD, false, true)),
           new PublishedRow(
               "million",
               "records of 100 B in batches of 1,000",
@@ -99,8 +110,8 @@ public final class PublishedRows {
               Nodes.THREE,
               BROKERS,
               new Paced(Million.RATE, Million::paced),
-              150,
-              3,
+              290,
+              10,
               figures(CPU_SECONDS_PER_GB, true, true, Metric.DEVICE_BYTES_PER_REPLICA_BYTE)),
           new PublishedRow(
               "failover-broker",
@@ -109,7 +120,7 @@ public final class PublishedRows {
               Nodes.THREE,
               BROKERS,
               new Fixed(3, trial -> new Failover(trial, Failover.Fault.KILL, false)),
-              65,
+              140,
               0,
               List.of(headline(FIXED, Metric.GAP_P50_MS))),
           new PublishedRow(
@@ -120,8 +131,8 @@ public final class PublishedRows {
               SLOW_DISKS,
               WITHOUT_KAFKA,
               new Fixed(3, PublishedRows::loneWriter),
-              55,
-              6,
+              60,
+              8,
               List.of(Figure.of(FIXED, P50_MS), Figure.of(FIXED, Metric.REQUESTS_PER_SECOND))),
           new PublishedRow(
               "slow-commit",
@@ -131,8 +142,8 @@ public final class PublishedRows {
               SLOW_DISKS,
               WITHOUT_KAFKA,
               new Fixed(3, TransactionalOrders::latency),
-              45,
-              6,
+              60,
+              12,
               List.of(Figure.of(FIXED, P50_MS), Figure.of(FIXED, Metric.REQUESTS_PER_SECOND))),
           new PublishedRow(
               "production",
@@ -141,8 +152,8 @@ public final class PublishedRows {
               Nodes.TLS,
               BROKERS,
               new Paced(KeyedLoad.PRODUCTION.rate(), PublishedRows::production),
-              270,
-              22,
+              470,
+              45,
               figures(CPU_MICROS_PER_RECORD, true, false)),
           new PublishedRow(
               "node-restart",
@@ -152,7 +163,7 @@ public final class PublishedRows {
               Nodes.TLS,
               DEFAULTS,
               new Fixed(1, PublishedRows::restart),
-              170,
+              270,
               0,
               List.of(
                   Figure.of(FIXED, P99_MS),
@@ -184,6 +195,10 @@ public final class PublishedRows {
           trial.use(trial.client().with("fetch.max.wait.ms", FLEET_FETCH_WAIT_MS));
           return new FleetLoad(trial, LoadShape.FLEET, trial.cluster().size(), settings);
         });
+  }
+
+  private static Paced checkout(LoadShape shape, int rate) {
+    return new Paced(rate, trial -> new CheckoutLoad(trial, shape, rate));
   }
 
   private static KeyedClients production(Trial trial) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// that a row saves goes to later ones, and after a slow row they get shorter warm-ups and fewer
 /// rounds.
 public final class Publisher {
-  /// Leaves time to end the last row within 25 minutes.
-  static final Duration LIMIT = Duration.ofSeconds(24 * 60 + 30);
+  /// Leaves time to end the last row within 45 minutes.
+  static final Duration LIMIT = Duration.ofSeconds(44 * 60 + 30);
 
   /// In multiples of a row's planned seconds.
   private static final int ROW_LIMIT = 2;
@@ -28,8 +28,8 @@ public final class Publisher {
   private static final double RUN_SECONDS = 4;
   private static final double QUICK_RUN_SECONDS = 1;
   private static final double MIN_WARM_UP_SHARE = 0.5;
-  private static final double KAFKA_WARM_UP_FACTOR = 3;
-  private static final double FLOOR_WARM_UP_FACTOR = 0.25;
+  private static final double KAFKA_WARM_UP_FACTOR = 2;
+  private static final double FLOOR_WARM_UP_FACTOR = 0.5;
 
   /// @param start of the command
   /// @param maxWarmUpSeconds null for each row's own
