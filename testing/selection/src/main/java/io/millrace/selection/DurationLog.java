@@ -61,7 +61,8 @@ public final class DurationLog implements TestExecutionListener {
   }
 
   private static void append(Row row, long nanos) {
-    String line = String.format(Locale.ROOT, "%s\t%.1f\t%s\n", row.part(), nanos / 1e9, row.test());
+    double seconds = Math.max(0.1, nanos / 1e9); // In the table, 0 means "not measured".
+    String line = String.format(Locale.ROOT, "%s\t%.1f\t%s\n", row.part(), seconds, row.test());
     try {
       Files.writeString(FILE, line, CREATE, APPEND);
     } catch (IOException e) {
