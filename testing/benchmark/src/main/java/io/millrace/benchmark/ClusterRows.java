@@ -88,11 +88,11 @@ final class ClusterRows {
         cluster("replicated-small", BatchLoad.wide(64, Map.of())).titled(small + requests),
         cluster("replicated-durable", BatchLoad.wide(64, Topic.DURABLE))
             .titled(small + ", flush.messages=1" + requests),
-        checkout("checkout", LoadShape.CHECKOUT, 33_334, CheckoutLoad::steady, FLOOR),
+        checkout("checkout", LoadShape.CHECKOUT, CheckoutLoad.RATE, CheckoutLoad::steady, FLOOR),
         checkout(
-            "checkout-each", LoadShape.checkout(24, 24, 250, 0), 500, CheckoutLoad::steady, FLOOR),
+            "checkout-each", CheckoutLoad.EACH, CheckoutLoad.EACH_RATE, CheckoutLoad::steady, FLOOR),
         // In a second run, the restarted node would still be compiling its code.
-        checkout("checkout-kill", LoadShape.CHECKOUT, 33_334, CheckoutLoad::throughKill)
+        checkout("checkout-kill", LoadShape.CHECKOUT, CheckoutLoad.RATE, CheckoutLoad::throughKill)
             .withMaxRuns(1),
         cluster("transactions-small", each(TransactionalOrders::small))
             .titled(orders + "one producer commits one order per partition in each transaction"),

@@ -22,6 +22,14 @@ import java.util.Map;
 /// The clients of `millrace load --checkout`. All runs of a broker share them and their topics. A
 /// request is one transaction, and a record is one order.
 public final class CheckoutLoad implements PacedLoad {
+  /// Orders a second for [LoadShape#CHECKOUT], which commits in batches: two million a minute.
+  public static final int RATE = 33_334;
+
+  /// A commit for each order.
+  public static final LoadShape EACH = LoadShape.checkout(24, 24, 250, 0);
+
+  public static final int EACH_RATE = 500;
+
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Figures FIGURES =
       Figures.LATENCY

@@ -56,10 +56,7 @@ public final class PublishedRows {
   /// So that the consumers of a broker that waits for its turn leave it idle.
   private static final int FLEET_FETCH_WAIT_MS = 10_000;
 
-  private static final int ORDER_RATE = 500;
-  private static final int TWO_MILLION_A_MINUTE = 33_334;
   private static final int RESTART_RATE = 250;
-  private static final LoadShape EACH = LoadShape.checkout(24, 24, 250, 0);
 
   public static final List<PublishedRow> ALL =
       List.of(
@@ -86,10 +83,10 @@ public final class PublishedRows {
           new PublishedRow(
               "checkout-each",
               "",
-              EACH.description(),
+              CheckoutLoad.EACH.description(),
               Nodes.THREE,
               BROKERS,
-              checkout(EACH, ORDER_RATE),
+              checkout(CheckoutLoad.EACH, CheckoutLoad.EACH_RATE),
               330,
               30,
               figures(CPU_MICROS_PER_RECORD, false, false)),
@@ -99,7 +96,7 @@ public final class PublishedRows {
               LoadShape.CHECKOUT.description(),
               Nodes.THREE,
               BROKERS,
-              checkout(LoadShape.CHECKOUT, TWO_MILLION_A_MINUTE),
+              checkout(LoadShape.CHECKOUT, CheckoutLoad.RATE),
               220,
               10,
               figures(CPU_MICROS_PER_RECORD, false, true)),

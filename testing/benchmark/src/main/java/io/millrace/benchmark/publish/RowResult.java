@@ -96,13 +96,15 @@ record RowResult(String name, String title, List<Attempt> earlier, List<Attempt>
     return counted(broker, step).isEmpty() && has(broker, Status.NOISY) ? "noisy" : "not measured";
   }
 
-  /// Whether every broker has a result in every step that applies.
+  /// Whether every broker has a result in every step that applies, and carries the common rate.
   boolean completes(PublishedRow row) {
     return row.figures().stream()
         .filter(figure -> figure.appliesTo(this))
         .map(Figure::step)
-        .allMatch(step ->
-            row.brokers().stream()
-                .allMatch(it -> !counted(it, step).isEmpty() || fallsBehind(it, step)));
+        .allMatch(step -> row.brokers().stream().allMatch(it -> hasResult(it, step)));
+  }
+
+  private boolean hasResult(String broker, Step step) {
+    return fallsBehind(broker, step) ? step != Step.COMMON : !counted(broker, step).isEmpty();
   }
 }

@@ -83,6 +83,14 @@ class PublicationTest {
   }
 
   @Test
+  void aRowIsIncompleteIfABrokerFallsBehindAtTheCommonRate() throws IOException {
+    Publication publication = Publication.open(directory, BUILD);
+    publication.add(result(TLS, 1_500));
+
+    assertThat(publication.incomplete(List.of(TLS))).containsExactly(TLS);
+  }
+
+  @Test
   void theStoredLatencyOfEachSecondIsPlotted() throws IOException {
     double[] p99Ms = {10, Double.NaN, 1_000, 1};
     Measurement run =
