@@ -138,29 +138,29 @@ class CdcRepairTest {
     sql(
         postgres,
         """
-        CREATE SCHEMA k;
-        CREATE TABLE k.whole (id int PRIMARY KEY, body text);
-        CREATE TABLE k.toasted (LIKE k.whole INCLUDING ALL);
-        CREATE TABLE k.existing (LIKE k.whole INCLUDING ALL);
-        CREATE TABLE k.keyless (LIKE k.whole);
-        ALTER TABLE k.whole REPLICA IDENTITY FULL;
-        ALTER TABLE k.keyless REPLICA IDENTITY FULL;
-        INSERT INTO k.toasted VALUES (1);
-        INSERT INTO k.keyless VALUES (1);
+        CREATE SCHEMA r;
+        CREATE TABLE r.whole (id int PRIMARY KEY, body text);
+        CREATE TABLE r.toasted (LIKE r.whole INCLUDING ALL);
+        CREATE TABLE r.existing (LIKE r.whole INCLUDING ALL);
+        CREATE TABLE r.keyless (LIKE r.whole);
+        ALTER TABLE r.whole REPLICA IDENTITY FULL;
+        ALTER TABLE r.keyless REPLICA IDENTITY FULL;
+        INSERT INTO r.toasted VALUES (1);
+        INSERT INTO r.keyless VALUES (1);
         """);
-    SITE.cluster.succeed("topic create kept.k.existing");
-    assertThat(SITE.add(postgres, "kept", "--tables k.*"))
+    SITE.cluster.succeed("topic create kept.r.existing");
+    assertThat(SITE.add(postgres, "kept", "--tables r.*"))
         .contains("at any time")
         .doesNotContain("for 7");
-    SITE.succeed("cdc verify kept --tables k.whole");
-    sql(postgres, "TRUNCATE k.whole; INSERT INTO k.whole VALUES (1)");
-    SITE.succeed("cdc verify kept --tables k.whole");
+    SITE.succeed("cdc verify kept --tables r.whole");
+    sql(postgres, "TRUNCATE r.whole; INSERT INTO r.whole VALUES (1)");
+    SITE.succeed("cdc verify kept --tables r.whole");
 
-    assertThat(settings("kept.k.whole"))
+    assertThat(settings("kept.r.whole"))
         .containsEntry("cleanup.policy", "compact")
         .containsEntry("min.compaction.lag.ms", "604800000");
     for (String table : List.of("toasted", "existing", "keyless")) {
-      assertThat(settings("kept.k." + table))
+      assertThat(settings("kept.r." + table))
           .containsEntry("cleanup.policy", "delete")
           .containsEntry("retention.ms", "-1");
     }
