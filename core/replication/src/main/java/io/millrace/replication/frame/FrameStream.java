@@ -12,8 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// Belongs to the connection's loop.
 public final class FrameStream {
 
-  /// Commands, acknowledged rows or refills in one step. Each takes a partition's guard.
+  /// Acknowledged rows or refills in one step. Each takes a partition's guard.
   static final int SLICE = 256;
+
+  /// Commands in one step. Each takes a guard too, and a follower that syncs sends one for each
+  /// partition in each pipelined request, so a turn often has the commands of two requests.
+  private static final int COMMAND_SLICE = SLICE / 2;
 
   private final FrameSource.Lookup leaders;
   private final FrameQueue queue;
@@ -84,7 +88,7 @@ public final class FrameStream {
 
   private void execute(ByteBuffer commands) {
     try {
-      for (int n = 0; n < SLICE && commands.hasRemaining(); n++) {
+      for (int n = 0; n < COMMAND_SLICE && commands.hasRemaining(); n++) {
         byte type = commands.get();
         int number = commands.getInt();
         switch (type) {
