@@ -190,6 +190,7 @@ public final class CorruptionRepairs implements ScrubListener {
       return;
     }
     next.unheard = false;
+    next.sourceIsLoading = false;
     next.sources.clear();
     next.sources.addAll(next.partition.corruption().sources());
     if (next.partition.remoteLog() != null) {
@@ -291,6 +292,7 @@ public final class CorruptionRepairs implements ScrubListener {
     if (closed) {
       return;
     }
+    repair.sourceIsLoading |= fetched.error == PeerFetch.LOADING;
     int length = fetched.recordsLength;
     ByteBuffer batches =
         length == 0
@@ -463,7 +465,7 @@ public final class CorruptionRepairs implements ScrubListener {
     long pause = new Backoff(FIRST_PAUSE_MS, longest).delayMs(repair.failures++);
     resting.add(repair);
     loop.schedule(
-        pause * 1_000_000L,
+        (repair.sourceIsLoading ? FIRST_PAUSE_MS : pause) * 1_000_000L,
         () -> {
           resting.remove(repair);
           if (!closed && repair.partition.corruption().contains(repair.range)) {

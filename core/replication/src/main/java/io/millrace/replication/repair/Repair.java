@@ -19,6 +19,10 @@ final class Repair {
   /// A replica did not answer, which may have it.
   boolean unheard;
 
+  /// A source has responded that it is still loading the records, so the next round needs no
+  /// backoff.
+  boolean sourceIsLoading;
+
   /// What a replica has in place of the very same bytes, while it is asked for that.
   @Nullable RangeCopy copy;
 

@@ -66,10 +66,12 @@ public final class RestoreScenes {
     }
     pair.start(pair.first);
     VirtualDisk intact = pair.second.machine().disk();
-    intact.evict(intact.filesBelow(FOLDER), 80 * SECOND);
+    intact.evict(intact.filesBelow(FOLDER), 95 * SECOND);
     pair.start(pair.second);
-    pair.run(75);
+    pair.run(90);
     check(replica(pair.first).comparison().isWaiting(), "the follower was given up");
+    pair.run(10);
+    check(replica(pair.first).isLeader(), "the replica backs off from a follower that loads");
     pair.expect(pair.written);
     check(pair.conflicts(pair.second).isEmpty(), "records were truncated");
   }
