@@ -62,7 +62,7 @@ final class TestSummary {
 
           Further tests
             .ci/check                            lint, scenes, other clients and tools; installs them on Debian
-            .ci/run                              that check, and one of the six slices of all other tests
+            .ci/run                              that check, and one slice of all other tests
             mvn verify -Dacceptance=true -Plong  all tests, if those programs are installed
             ./millrace sim --minutes 10          new simulation seeds
           """);

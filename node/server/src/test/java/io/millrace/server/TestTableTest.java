@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.summarizingDouble;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -38,15 +41,23 @@ class TestTableTest {
   private static final Set<String> MANUAL =
       Set.of("acceptance.soak.SoakTest", "acceptance.releases.Recording");
 
-  /// The limits are in the table's seconds, for two tests at a time. `CONTRIBUTING.md` relates them
-  /// to the minutes that a run may take.
-  private static final int MAX_VERIFY_SECONDS = 330;
+  /// The limits are in the seconds that [#seconds] derives from the table. `CONTRIBUTING.md`
+  /// relates them to the minutes that a run may take.
+  private static final int MAX_VERIFY_SECONDS = 150;
 
   private static final int MAX_CHECK_SECONDS = 720;
   private static final int MAX_SLICE_SECONDS = 1_050;
 
+  /// The last slice also lints all files.
+  private static final int LINT_SECONDS = 300;
+
   /// By class name, as the table writes it.
   private static final Map<String, String> SOURCES = new TreeMap<>();
+
+  private static final Map<String, String> MODULES = new TreeMap<>();
+
+  /// Maven runs these one after the other.
+  private record Stage(String module, boolean runsAlone) {}
 
   @BeforeAll
   static void readTestSources() throws IOException {
@@ -57,8 +68,10 @@ class TestTableTest {
       if (Files.exists(folder)) {
         try (Stream<Path> files = Files.walk(folder)) {
           for (Path file : files.filter(it -> it.toString().endsWith(".java")).toList()) {
-            String name = folder.relativize(file).toString().replace('/', '.');
-            SOURCES.put(name.replaceAll("^io\\.millrace\\.|\\.java$", ""), Files.readString(file));
+            String path = folder.relativize(file).toString().replace('/', '.');
+            String name = path.replaceAll("^io\\.millrace\\.|\\.java$", "");
+            SOURCES.put(name, Files.readString(file));
+            MODULES.put(name, module.group(1));
           }
         }
       }
@@ -114,16 +127,23 @@ class TestTableTest {
   @Test
   void theLongProfileSelectsEveryPartOfCi() throws IOException {
     assertThat(Files.readString(ROOT.resolve("pom.xml")))
-        .contains("<tests.parts>verify,check,each," + String.join(",", TestTable.SLICES) + "<");
+        .contains("<tests.parts>verify,check,each," + String.join(",", TABLE.slices()) + "<");
   }
 
   @Test
   void theRecordedDurationsFitTheLimits() {
     assertThat(seconds("verify")).as("mvn verify").isLessThan(MAX_VERIFY_SECONDS);
     assertThat(seconds("verify") + seconds("check")).as(".ci/check").isLessThan(MAX_CHECK_SECONDS);
-    assertThat(
-            TestTable.SLICES.stream().collect(toMap(it -> it, it -> seconds(it) + seconds("each"))))
+    assertThat(secondsBySlice())
         .allSatisfy((_, seconds) -> assertThat(seconds).isLessThan(MAX_SLICE_SECONDS));
+  }
+
+  @Test
+  void theSlicesAreNumberedFromOne() {
+    List<String> slices = TABLE.slices();
+
+    assertThat(slices)
+        .isEqualTo(IntStream.rangeClosed(1, slices.size()).mapToObj(Integer::toString).toList());
   }
 
   @Test
@@ -155,7 +175,7 @@ class TestTableTest {
     assertThat(table.rowsOf("io.millrace.a.NewTest", "any"))
         .map(Row::part)
         .containsExactly("verify");
-    assertThatThrownBy(() -> new TestTable(List.of("7\t1\ta.BTest")))
+    assertThatThrownBy(() -> new TestTable(List.of("0\t1\ta.BTest")))
         .hasMessageContaining("a.BTest");
   }
 
@@ -180,14 +200,31 @@ class TestTableTest {
     return source != null && (name.length == 1 || source.contains(" " + name[1] + "("));
   }
 
+  private static Map<String, Double> secondsBySlice() {
+    Map<String, Double> slices =
+        new TreeMap<>(
+            TABLE.slices().stream().collect(toMap(it -> it, it -> seconds(it) + seconds("each"))));
+    slices.merge(TABLE.slices().getLast(), (double) LINT_SECONDS, Double::sum);
+    return slices;
+  }
+
+  /// A stage runs two tests at a time, unless they run alone, and lasts as long as its longest one.
   private static double seconds(String part) {
     return TABLE.rows().stream()
         .filter(row -> row.part().equals(part))
-        .mapToDouble(row -> row.seconds() / (runsAlone(row) ? 1 : 2))
+        .collect(groupingBy(TestTableTest::stage, summarizingDouble(Row::seconds)))
+        .entrySet()
+        .stream()
+        .mapToDouble(it ->
+            it.getKey().runsAlone()
+                ? it.getValue().getSum()
+                : Math.max(it.getValue().getSum() / 2, it.getValue().getMax()))
         .sum();
   }
 
-  private static boolean runsAlone(Row row) {
-    return RUNS_ALONE.matcher(SOURCES.getOrDefault(row.test().split("#", 2)[0], "")).find();
+  private static Stage stage(Row row) {
+    String type = row.test().split("#", 2)[0];
+    return new Stage(
+        MODULES.getOrDefault(type, ""), RUNS_ALONE.matcher(SOURCES.getOrDefault(type, "")).find());
   }
 }

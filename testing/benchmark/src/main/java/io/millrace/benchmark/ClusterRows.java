@@ -90,7 +90,11 @@ final class ClusterRows {
             .titled(small + ", flush.messages=1" + requests),
         checkout("checkout", LoadShape.CHECKOUT, CheckoutLoad.RATE, CheckoutLoad::steady, FLOOR),
         checkout(
-            "checkout-each", CheckoutLoad.EACH, CheckoutLoad.EACH_RATE, CheckoutLoad::steady, FLOOR),
+            "checkout-each",
+            CheckoutLoad.EACH,
+            CheckoutLoad.EACH_RATE,
+            CheckoutLoad::steady,
+            FLOOR),
         // In a second run, the restarted node would still be compiling its code.
         checkout("checkout-kill", LoadShape.CHECKOUT, CheckoutLoad.RATE, CheckoutLoad::throughKill)
             .withMaxRuns(1),

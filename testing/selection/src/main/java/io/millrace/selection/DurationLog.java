@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.MethodSource;
@@ -23,6 +25,9 @@ import org.junit.platform.launcher.TestIdentifier;
 public final class DurationLog implements TestExecutionListener {
   private static final Path FILE = Path.of("target", "test-seconds.tsv");
 
+  /// Surefire repeats only the failed methods of a class, which is no measurement of its rows.
+  private static final Set<String> FAILED_CLASSES = new HashSet<>();
+
   private final Map<Row, Long> nanosByRow = new LinkedHashMap<>();
   private long countedUntilNanos;
   private boolean failed;
@@ -33,7 +38,7 @@ public final class DurationLog implements TestExecutionListener {
   public void executionStarted(TestIdentifier test) {
     if (isTopLevelClass(test)) {
       nanosByRow.clear();
-      failed = false;
+      failed = FAILED_CLASSES.contains(test.getUniqueId());
       countedUntilNanos = System.nanoTime();
     }
   }
@@ -43,7 +48,9 @@ public final class DurationLog implements TestExecutionListener {
     failed |= result.getStatus() == TestExecutionResult.Status.FAILED;
     if (test.getSource().orElse(null) instanceof MethodSource method) {
       Selection.OF_THIS_BUILD.flatMap(it -> it.rowOf(method)).ifPresent(this::count);
-    } else if (isTopLevelClass(test) && !failed) {
+    } else if (isTopLevelClass(test) && failed) {
+      FAILED_CLASSES.add(test.getUniqueId());
+    } else if (isTopLevelClass(test)) {
       nanosByRow.keySet().stream().reduce((_, last) -> last).ifPresent(this::count);
       nanosByRow.forEach(DurationLog::append);
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -13,9 +14,8 @@ import java.util.Map;
 ///
 /// A test without a row runs in `mvn verify`, so that no test is left out by mistake.
 public final class TestTable {
-  public static final List<String> SLICES = List.of("1", "2", "3", "4", "5", "6");
-
-  private static final String PARTS = "verify|check|each|manual|" + String.join("|", SLICES);
+  private static final String SLICE = "[1-9]\\d*";
+  private static final String PARTS = "verify|check|each|manual|" + SLICE;
   private static final String ROW = "(" + PARTS + ")\t\\d+(\\.\\d)?\t[\\w.]+(#\\w+)?";
 
   /// @param test a class without the prefix `io.millrace.`, or such a class, `#` and a method
@@ -50,6 +50,16 @@ public final class TestTable {
 
   public List<Row> rows() {
     return rowsByTest.values().stream().flatMap(List::stream).toList();
+  }
+
+  /// The numbers of the slices that have rows, in ascending order.
+  public List<String> slices() {
+    return rows().stream()
+        .map(Row::part)
+        .filter(part -> part.matches(SLICE))
+        .distinct()
+        .sorted(Comparator.comparingInt(Integer::parseInt))
+        .toList();
   }
 
   /// The method's own rows if it has any, or else those of its top-level class.
