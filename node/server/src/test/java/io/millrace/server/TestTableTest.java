@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.summarizingDouble;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.millrace.selection.TestTable;
 import io.millrace.selection.TestTable.Row;
@@ -136,6 +137,15 @@ class TestTableTest {
     assertThat(seconds("verify") + seconds("check")).as(".ci/check").isLessThan(MAX_CHECK_SECONDS);
     assertThat(secondsBySlice())
         .allSatisfy((_, seconds) -> assertThat(seconds).isLessThan(MAX_SLICE_SECONDS));
+  }
+
+  @Test
+  void theSlicesAreBalanced() {
+    Map<String, Double> slices = secondsBySlice();
+    double mean = slices.values().stream().mapToDouble(it -> it).average().orElseThrow();
+
+    assertThat(slices)
+        .allSatisfy((_, seconds) -> assertThat(seconds).isCloseTo(mean, withinPercentage(25)));
   }
 
   @Test
