@@ -17,6 +17,10 @@ final class Rates {
   static final double DELIVERED_SHARE = 0.8;
 
   private static final double BACKLOG_P99_MS = 1_000;
+
+  /// Leaves room for the differences between the search's run and those that count.
+  private static final int MAX_SEARCH_P99_MS = 500;
+
   private static final double IDLE_CORES = 0.4;
   private static final double FIRST_SHARE = 0.25;
   private static final double MIN_GAIN = 1.2;
@@ -44,6 +48,9 @@ final class Rates {
   static Optional<String> objection(double rate, Measurement run, int cores) {
     if (!isCarried(rate, run.value(Metric.RECORDS_PER_SECOND), run.value(Metric.P99_MS))) {
       return Optional.of("the broker fell behind");
+    }
+    if (run.value(Metric.P99_MS) > MAX_SEARCH_P99_MS) {
+      return Optional.of("its p99 exceeded " + MAX_SEARCH_P99_MS + " ms");
     }
     double broker = run.value(Metric.CPU_PERCENT) * (1 - run.value(Metric.JIT_PERCENT) / 100);
     double others = run.value(Metric.CLIENT_CPU_PERCENT) + run.value(Metric.WAITING_CPU_PERCENT);

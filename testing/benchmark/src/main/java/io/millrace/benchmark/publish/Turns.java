@@ -20,7 +20,9 @@ final class Turns {
   /// carried.
   private static final int HALVINGS_FOR_IDLE_TIME = 3;
 
-  private static final int MAX_HALVINGS = 6;
+  /// A transaction's cost falls only at rates at which it no longer reaches every partition.
+  private static final int MAX_HALVINGS = 10;
+
   private static final double MAX_SHARE_OF_CAPACITY = 0.6;
   private static final Duration FINISH_LIMIT = Duration.ofSeconds(30);
 

@@ -61,6 +61,18 @@ class TurnsTest {
   }
 
   @Test
+  void theRateFallsUntilTheLatencyIsFarFromABacklog() {
+    slow.change =
+        run -> run.value(Metric.RECORDS_PER_SECOND) > 10 ? run.with(Metric.P99_MS, 900) : run;
+
+    RowResult result = run(LATER, LATER, HOUR);
+
+    assertThat(result.rate(Step.COMMON)).hasValue(2_000.0 / 256);
+    assertThat(result.discarded()).map(Attempt::note).containsOnly("its p99 exceeded 500 ms");
+    assertThat(result.cell("kafka", Step.COMMON, Metric.P99_MS)).isEqualTo("5");
+  }
+
+  @Test
   void noisyRunsAreRecordedAndRepeatedUpToALimit() {
     slow.change = run -> run.withForeign(0.3);
 
