@@ -20,9 +20,13 @@ record RowResult(String name, String title, List<Attempt> earlier, List<Attempt>
 
   /// Keeps the attempts of `before` as discarded ones, so that no repetition goes unseen.
   RowResult replacing(RowResult before) {
+    String reason =
+        PublishedRows.ALL.stream().anyMatch(it -> it.name().equals(name) && before.completes(it))
+            ? "the complete row was run again on request"
+            : "the row lacked a figure, so it was run again";
     Stream<Attempt> replaced =
         before.attempts.stream()
-            .map(it -> it.counts() ? it.discarded(Status.REPLACED, "the row was run again") : it);
+            .map(it -> it.counts() ? it.discarded(Status.REPLACED, reason) : it);
     return new RowResult(
         name, title, Stream.concat(before.earlier.stream(), replaced).toList(), attempts);
   }

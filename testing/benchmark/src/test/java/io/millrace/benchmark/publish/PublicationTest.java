@@ -68,7 +68,7 @@ class PublicationTest {
     assertThat(Publication.read(directory).page())
         .contains("| 8 | 8 | 8 † |")
         .contains(
-            "- `production`, kafka at 500/s: the row was run again (records 500 1/s, latency p99 3 ms)");
+            "- `production`, kafka at 500/s: the complete row was run again on request (records 500 1/s, latency p99 3 ms)");
   }
 
   @Test
@@ -88,6 +88,8 @@ class PublicationTest {
     publication.add(result(TLS, 1_500));
 
     assertThat(publication.incomplete(List.of(TLS))).containsExactly(TLS);
+    publication.add(result(TLS, 8));
+    assertThat(publication.page()).contains("the row lacked a figure, so it was run again");
   }
 
   @Test
