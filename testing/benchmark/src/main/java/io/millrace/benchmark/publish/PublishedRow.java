@@ -32,6 +32,28 @@ public record PublishedRow(
 
   record Fixed(int maxRuns, Row clients) implements Workload {}
 
+  /// A row's warm-up relies on the earlier rows of its cluster. If `due` lacks one, the row gets
+  /// that row's warm-up too, for each broker and once more for Kafka's longer one.
+  PublishedRow among(List<PublishedRow> due) {
+    int skippedSeconds =
+        PublishedRows.ALL.stream()
+            .takeWhile(it -> !it.equals(this))
+            .filter(it -> warmUpSeconds > 0 && it.nodes.equals(nodes) && !due.contains(it))
+            .mapToInt(PublishedRow::warmUpSeconds)
+            .max()
+            .orElse(0);
+    return new PublishedRow(
+        name,
+        summary,
+        title,
+        nodes,
+        brokers,
+        workload,
+        seconds + (brokers.size() + 1) * skippedSeconds,
+        warmUpSeconds + skippedSeconds,
+        figures);
+  }
+
   boolean shows(Step step) {
     return figures.stream().anyMatch(it -> it.step() == step);
   }

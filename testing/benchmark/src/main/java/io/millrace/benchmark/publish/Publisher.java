@@ -57,7 +57,7 @@ public final class Publisher {
     for (var nodes : rows.stream().map(PublishedRow::nodes).distinct().toList()) {
       try (var clusters = new Clusters(nodes)) {
         for (PublishedRow row : rows.stream().filter(it -> it.nodes().equals(nodes)).toList()) {
-          publication.add(run(row, clusters));
+          publication.add(run(row.among(rows), clusters));
         }
       }
     }

@@ -122,6 +122,15 @@ class TurnsTest {
   }
 
   @Test
+  void aRowGetsTheWarmUpOfTheRowsThatAreSkippedOnItsCluster() {
+    PublishedRow second = PublishedRows.ALL.get(1);
+
+    assertThat(PublishedRows.ALL).allMatch(it -> it.among(PublishedRows.ALL).equals(it));
+    assertThat(second.among(List.of(second)).warmUpSeconds())
+        .isEqualTo(FLEET.warmUpSeconds() + second.warmUpSeconds());
+  }
+
+  @Test
   void thePlannedRowsFitTheLimit() {
     assertThat(PublishedRows.ALL.stream().mapToLong(PublishedRow::seconds).sum())
         .isLessThan(Publisher.LIMIT.toSeconds());
