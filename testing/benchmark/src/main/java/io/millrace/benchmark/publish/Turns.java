@@ -46,7 +46,7 @@ final class Turns {
     void discardNodes() throws IOException;
   }
 
-  /// @param planned no further round begins if it would end later
+  /// @param planned no further round begins if it would end later, unless a figure lacks a run
   /// @param deadline whatever still runs then is interrupted
   /// @param turn the longest time of one run
   record Limits(int runs, double maxNoise, Instant planned, Instant deadline, Duration turn) {}
@@ -106,13 +106,18 @@ final class Turns {
     }
   }
 
-  /// A round with a noisy run is repeated, within twice the rounds and the planned time.
+  /// A round with a noisy run is repeated, within twice the rounds and the planned time. If noise
+  /// has left a figure without any run, the row may take until its deadline.
   private boolean continues(int rounds, int runs, Instant lastStart) {
-    long noisy = attempts.stream().filter(it -> it.status() == Status.NOISY).count();
+    List<Attempt> noisy = attempts.stream().filter(it -> it.status() == Status.NOISY).toList();
+    RowResult result = RowResult.of(row, attempts);
+    boolean lacksFigure =
+        noisy.stream().anyMatch(it -> result.counted(it.broker(), it.step()).isEmpty());
+    Instant end = lacksFigure ? limits.deadline : limits.planned;
     Instant now = Instant.now();
     return rounds == 0
-        || (rounds < runs + Math.min(runs, noisy)
-            && now.plus(Duration.between(lastStart, now)).isBefore(limits.planned));
+        || (rounds < runs + Math.min(runs, noisy.size())
+            && now.plus(Duration.between(lastStart, now)).isBefore(end));
   }
 
   /// Halves the rate until the slowest broker carries it with time to spare.

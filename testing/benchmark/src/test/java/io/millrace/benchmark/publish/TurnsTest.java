@@ -122,6 +122,13 @@ class TurnsTest {
   }
 
   @Test
+  void aLateRowGetsAnotherRoundIfNoiseHasLeftAFigureWithoutARun() {
+    fast.change = run -> run.withForeign(turns.size() < 2 ? 0.3 : 0);
+
+    assertThat(run(Instant.EPOCH, LATER, HOUR).counted("millrace", Step.HIGHEST)).hasSize(1);
+  }
+
+  @Test
   void aRowGetsTheWarmUpOfTheRowsThatAreSkippedOnItsCluster() {
     PublishedRow second = PublishedRows.ALL.get(1);
 
