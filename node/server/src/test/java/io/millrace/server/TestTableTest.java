@@ -47,7 +47,7 @@ class TestTableTest {
   private static final int MAX_VERIFY_SECONDS = 150;
 
   private static final int MAX_CHECK_SECONDS = 720;
-  private static final int MAX_SLICE_SECONDS = 1_050;
+  private static final int MAX_SLICE_SECONDS = 900;
 
   /// The last slice also lints all files.
   private static final int LINT_SECONDS = 300;
@@ -128,7 +128,7 @@ class TestTableTest {
   @Test
   void theLongProfileSelectsEveryPartOfCi() throws IOException {
     assertThat(Files.readString(ROOT.resolve("pom.xml")))
-        .contains("<tests.parts>verify,check,each," + String.join(",", TABLE.slices()) + "<");
+        .contains("<tests.parts>verify,check," + String.join(",", TABLE.slices()) + "<");
   }
 
   @Test
@@ -212,8 +212,7 @@ class TestTableTest {
 
   private static Map<String, Double> secondsBySlice() {
     Map<String, Double> slices =
-        new TreeMap<>(
-            TABLE.slices().stream().collect(toMap(it -> it, it -> seconds(it) + seconds("each"))));
+        new TreeMap<>(TABLE.slices().stream().collect(toMap(it -> it, TestTableTest::seconds)));
     slices.merge(TABLE.slices().getLast(), (double) LINT_SECONDS, Double::sum);
     return slices;
   }

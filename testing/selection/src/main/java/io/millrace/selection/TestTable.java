@@ -15,7 +15,7 @@ import java.util.Map;
 /// A test without a row runs in `mvn verify`, so that no test is left out by mistake.
 public final class TestTable {
   private static final String SLICE = "[1-9]\\d*";
-  private static final String PARTS = "verify|check|each|manual|" + SLICE;
+  private static final String PARTS = "verify|check|manual|" + SLICE;
   private static final String ROW = "(" + PARTS + ")\t\\d+(\\.\\d)?\t[\\w.]+(#\\w+)?";
 
   /// @param test a class without the prefix `io.millrace.`, or such a class, `#` and a method
